@@ -162,6 +162,8 @@ def check_filter_in_top_bar(venue, person):
     for size in at_each(person, (TABLET, LAPTOPS[0])):
         equal(person.run(HEADER_ROWS), [True, True], f"the header's rows with ten presets at {size}")
         expect_whole(person, "#salvo-buttons > *", f"with ten presets at {size}")
+        equal(person.run("return overflows(document.querySelector('.room-filter'))"), False, f"hidden rooms at {size}")
+        take_shot(person, f"names-filter-{size[0]}")
     person.audit("the room filter in the top bar", axe=False)
     person.tab("log")
     expect_whole(person, "#site", "on another tab")

@@ -19,7 +19,7 @@ const TOP_BAR_WIDTHS = {
 
 /**
  * The first place where the presets fit. It does not depend on whether there is a next run or a problem.
- * @param {boolean} hasFilter
+ * @param {boolean} hasFilter and the next run may be beside it
  * @returns {{place: PresetPlace, spare: number}} `spare` is the px left beside presets of full width
  */
 function presetLayout(hasFilter) {
@@ -40,11 +40,38 @@ function presetLayout(hasFilter) {
   return hasFilter && least <= bar ? layout("top-bar", bar) : layout("own-row", row);
 }
 
-/** @param {Record<string, HTMLElement>} parts of the Screens tab */
-function arrangeScreensHeader(parts) {
-  const { place, spare } = presetLayout(!parts.filter.hidden);
+/**
+ * The padding of its last button may be cut off.
+ * @param {HTMLElement} filter
+ */
+const overflows = (filter) => filter.scrollWidth > filter.clientWidth + 10;
+
+/**
+ * Beside the next run and a problem, even while there are none.
+ * @param {HTMLElement} filter
+ */
+function fitsTopBar(filter) {
+  const { margins, logoAndMenu, problem, nextRun } = TOP_BAR_WIDTHS;
+  const width = [...filter.children].reduce((sum, room) => sum + room.clientWidth, 0);
+  return width <= innerWidth - margins - problem - nextRun - (hasSidebar() ? SIDEBAR_PX : logoAndMenu);
+}
+
+/**
+ * Shows the next rooms, or else the first again.
+ * @param {HTMLElement} filter
+ */
+function showMoreRooms(filter) {
+  const isAtEnd = filter.scrollLeft + filter.clientWidth >= filter.scrollWidth - 1;
+  filter.scrollTo({ left: isAtEnd ? 0 : filter.scrollLeft + filter.clientWidth * 0.75 });
+}
+
+/**
+ * @param {Record<string, HTMLElement>} parts
+ * @param {ReturnType<typeof presetLayout>} layout
+ * @param {boolean} isFilterOnTop
+ */
+function placeHeaderParts(parts, { place, spare }, isFilterOnTop) {
   const nextRunRow = place === "top-bar" ? parts.filterRow : parts.tools;
-  const isFilterOnTop = place === "own-row" && !parts.filter.hidden && FILTER_FITS_TOP_BAR.matches;
   const arePresetsOnTop = place !== "own-row" && salvoList().length > 0;
   parts.presetRow.classList.toggle("tight", PHONE.matches || spare < 0);
   parts.save.classList.toggle("icon-only", spare < TOP_BAR_WIDTHS.saveLabel);
@@ -52,4 +79,26 @@ function arrangeScreensHeader(parts) {
   setParent(parts.filter, isFilterOnTop ? parts.tools : parts.filterRow);
   setParent(parts.presetRow, place === "own-row" ? parts.root : parts.tools);
   setParent(parts.nextRun, PHONE.matches ? parts.subtitle : nextRunRow, null);
+}
+
+/**
+ * The filter shares a row with the next run if it fits there. Finding that out forces a layout, so it is not repeated
+ * in every frame.
+ * @param {Record<string, HTMLElement>} parts of the Screens tab
+ */
+function arrangeScreensHeader(parts) {
+  const { filter, filterRow, moreRooms } = parts;
+  const shared = presetLayout(!filter.hidden);
+  const isOnTop = shared.place === "own-row" && !filter.hidden && FILTER_FITS_TOP_BAR.matches;
+  const isNew = hasNewInputs(filterRow, filter.textContent, shared.place, innerWidth, innerHeight);
+  if (isNew) {
+    setHidden(moreRooms, true);
+    placeHeaderParts(parts, shared, isOnTop);
+    filterRow.classList.toggle("own-row", isOnTop ? !fitsTopBar(filter) : overflows(filter));
+  }
+  const hasOwnRow = filterRow.classList.contains("own-row");
+  placeHeaderParts(parts, hasOwnRow ? presetLayout(false) : shared, isOnTop && !hasOwnRow);
+  if (isNew) {
+    setHidden(moreRooms, !overflows(filter));
+  }
 }
