@@ -82,6 +82,8 @@ def go_well_and_badly(control, boss):
             (boss, "PUT", "/screens/tv", {"name": "<b>\u202e\"TV\""}, 200),
             (boss, "PUT", "/screens/tv", {"name": "TV\n\nevent: missed"}, 400),
             (boss, "PUT", "/screens/tv", {"replaces": "seat"}, 409),
+            *((boss, "GET", path, None, 200) for path in ("/screens/tv", "/sources/sat")),
+            *((boss, "GET", path, None, 404) for path in ("/screens/sat", "/sources/tv")),
             (anna, "PUT", "/sources/sat", {"note": "Rovers v United"}, 200),
             (boss, "PUT", "/devices", {"devices": [{"id": "tv", "role": "screen", "room": "Bar"}]}, 200),
             (boss, "PUT", "/site", {"name": "The Crown"}, 200),

@@ -127,8 +127,10 @@ static const struct yk_api_row rows[] = {
     {"PUT", "/walls/#", YK_RANK_OPERATOR, EDIT, yk_put_wall, YK_WALLS,
      "layout:s screens:l " RECORD},
     {"DELETE", "/walls/#", YK_RANK_OPERATOR, EDIT, yk_delete_wall, YK_WALLS, ""},
+    {"GET", "/screens/#", YK_RANK_VIEWER, MEMORY, yk_get_screen, "devices", ""},
     {"PUT", "/screens/#", YK_RANK_OPERATOR, EDIT, yk_put_screen, "devices",
      SETTINGS " follows:sn belongs:sn"},
+    {"GET", "/sources/#", YK_RANK_VIEWER, MEMORY, yk_get_source, "devices", ""},
     {"PUT", "/sources/#", YK_RANK_STAFF, EDIT, yk_put_source, "devices",
      SETTINGS " belongs:sn everywhere:b preview:bn favourites:a"},
     {"GET", "/sources/#/preview", YK_RANK_VIEWER, MEMORY, yk_get_preview, "devices", ""},
@@ -267,6 +269,22 @@ bool yk_control_may_upload(struct yk_control *control, const struct yk_caller *c
              yk_text_is(yk_box_of(control, call.name), call.name)));
 }
 
+static void refuse_unknown(struct yk_call *call, const char *path)
+{
+    static const char *const methods[] = {"GET", "PUT", "POST", "DELETE"};
+    char known[sizeof "GET, PUT, POST, DELETE"] = "";
+
+    for (size_t i = 0; i < sizeof methods / sizeof *methods; i++) {
+        if (find_row(&(struct yk_call){0}, methods[i], path)) {
+            yk_append(known, sizeof known, ", ", "%s", methods[i]);
+        }
+    }
+    yk_call_refuse(call, YK_ERROR_UNKNOWN, "%s%s; see /api/v1/openapi.json",
+                   known[0] != 0 ? "wrong method: this endpoint takes only "
+                                 : "unknown endpoint, or empty or overlong name",
+                   known);
+}
+
 struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_control_input *input)
 {
     const struct yk_caller *caller = &input->as.call.caller;
@@ -297,8 +315,7 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
         return call;
     }
     if (!input->as.call.is_too_large) {
-        yk_call_refuse(call, YK_ERROR_UNKNOWN,
-                       "unknown endpoint, or empty or overlong name; see /api/v1/openapi.json");
+        refuse_unknown(call, input->as.call.path);
     } else if (!call->is_anonymous || yk_text_is(input->as.call.path, "/session") ||
                yk_session_check(call, false)) {
         yk_call_refuse(call, YK_ERROR_TOO_LARGE, YK_CONTROL_TOO_LARGE);

@@ -42,7 +42,8 @@ bool yk_sql_check(struct yk_sql_session *session, int code)
     if (yk_database_is_damage(code)) {
         yk_sql_report_damage(session, "file is damaged (left unmodified)");
     } else if (code == SQLITE_BUSY) {
-        yk_sql_refuse(session, "locked by another process", "stop that process");
+        yk_sql_refuse(session, "locked by a backup or another process",
+                      "try again; if this persists, stop that process");
     } else if (code == SQLITE_CANTOPEN) {
         int error = sqlite3_system_errno(session->db);
 

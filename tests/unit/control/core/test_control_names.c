@@ -229,6 +229,44 @@ START_TEST(a_name_of_other_rooms_is_answered_like_one_that_does_not_exist)
 }
 END_TEST
 
+START_TEST(one_device_is_read_by_id_or_name_as_the_state_has_it)
+{
+    static const char *const reads[][3] = {{"/screens/tv-1", "screens", "screen"},
+                                           {"/screens/tv%201", "screens", "screen"},
+                                           {"/sources/KEYS", "sources", "source"}};
+
+    trace_open();
+    for (size_t i = 0; i < sizeof reads / sizeof *reads; i++) {
+        json_t *one = json_copy(bar_wait(bar_call("anna GET %s", reads[i][0])));
+
+        ck_assert_str_eq(yk_text_of(one, "type"), reads[i][2]);
+        json_object_del(one, "type");
+        json_object_del(one, "v");
+        json_object_del(one, "status");
+        ck_assert(json_equal(one, json_array_get(trace_get("anna GET /state", reads[i][1]), 0)));
+        json_decref(one);
+    }
+    CALL("root PUT /rooms/Terrace {'screens':['patio'],'sources':['pc']}", "ok");
+    CALL("anna GET /screens/patio", "404 unknown");
+    CALL("anna GET /sources/pc", "404 unknown");
+    CALL("root GET /screens/sat", "404 unknown");
+    ck_assert_str_eq(json_string_value(trace_get("anna GET /screens/patioo", "text")),
+                     "patioo: no such screen; check the ID or name");
+}
+END_TEST
+
+START_TEST(a_wrong_method_is_told_the_right_ones)
+{
+    trace_open();
+    CALL("root GET /switch", "404 unknown");
+    ck_assert_str_eq(
+        json_string_value(trace_get("root HEAD /rooms/Bar", "text")),
+        "wrong method: this endpoint takes only GET, PUT, DELETE; see /api/v1/openapi.json");
+    ck_assert_ptr_nonnull(
+        strstr(json_string_value(trace_get("root GET /swatch", "text")), "unknown endpoint"));
+}
+END_TEST
+
 START_TEST(a_panel_has_no_numbers_for_other_rooms)
 {
     static struct yk_matrix matrix = {.account = "ANNA"};
@@ -325,6 +363,8 @@ int main(void)
         stored_look_alikes_open_and_can_be_renamed,
         a_name_of_other_rooms_is_answered_like_one_that_does_not_exist,
         named_screens_leave_their_rooms,
+        one_device_is_read_by_id_or_name_as_the_state_has_it,
+        a_wrong_method_is_told_the_right_ones,
         a_panel_has_no_numbers_for_other_rooms,
         a_hidden_source_in_the_log_differs_from_none,
         a_number_with_a_zero_fraction_is_an_integer,

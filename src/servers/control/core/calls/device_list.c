@@ -162,7 +162,8 @@ static bool find_or_create(struct import *import, const char *id, enum yk_role r
         return false;
     }
     if (device == NULL && devices->count + ++import->created > devices->capacity) {
-        object(import, "id", "%s: node limit reached; raise limits.tracked", id);
+        object(import, "id", "%s: node limit reached; remove unused devices in the Devices tab",
+               id);
         return false;
     }
     if (device == NULL) {

@@ -47,6 +47,8 @@ void yk_get_log(struct yk_call *call);
 /* record_calls.c */
 /* Answers with what the call names in its table, or refuses it as unknown. */
 void yk_get_record(struct yk_call *call);
+void yk_get_screen(struct yk_call *call);
+void yk_get_source(struct yk_call *call);
 /* The same after an edit, which may have deleted it. */
 void yk_answer_record(struct yk_call *call, json_t *result);
 /* Has the call's changes kept and logged as an edit, and then answers with what it names. */

@@ -30,6 +30,26 @@ void yk_get_record(struct yk_call *call)
     }
 }
 
+static void get_device(struct yk_call *call, enum yk_role role)
+{
+    const struct yk_device *device = yk_call_device(call, call->name, role);
+
+    if (device != NULL) {
+        yk_call_answer(call, yk_role_word(role),
+                       yk_view(&call->rights, call->table, yk_device_id(device)));
+    }
+}
+
+void yk_get_screen(struct yk_call *call)
+{
+    get_device(call, YK_ROLE_CONSUMER);
+}
+
+void yk_get_source(struct yk_call *call)
+{
+    get_device(call, YK_ROLE_PRODUCER);
+}
+
 /* `record` is the edited record, or NULL for a device, whose settings are in another table. */
 static const char *edit_action(const struct yk_call *call, const json_t *record)
 {
