@@ -24,10 +24,11 @@ const char *yk_schedule_flaw(struct yk_control *control, const struct yk_schedul
     }
 
     json_t *known = yk_object_in(yk_object_in(scheduler->flaws, schedule->owner), schedule->salvo);
+    json_int_t rights = yk_timetable_checksum_owner(control, schedule->owner);
 
-    if (json_object_get(known, "record") != record) {
+    if (json_object_get(known, "record") != record || yk_integer_of(known, "rights") != rights) {
         json_object_update_new(
-            known, json_pack("{s:O, s:o?}", "record", record, "text",
+            known, json_pack("{s:O, s:I, s:o?}", "record", record, "rights", rights, "text",
                              yk_preset_check(control, schedule->salvo, schedule->owner, NULL)));
     }
     return yk_text_of(known, "text");

@@ -36,17 +36,21 @@ void yk_scheduler_free(struct yk_scheduler *scheduler)
     free(scheduler);
 }
 
-void yk_scheduler_wake(struct yk_control *control)
+static void review_now(struct yk_control *control)
 {
     yk_agenda_clear(&control->scheduler->agenda);
-    yk_timetable_clear(&control->scheduler->timetable);
     control->scheduler->review_at = control->now;
+}
+
+void yk_scheduler_wake(struct yk_control *control)
+{
+    yk_timetable_clear(&control->scheduler->timetable);
+    review_now(control);
 }
 
 void yk_scheduler_edited(struct yk_control *control, const char *table)
 {
-    static const char *const inputs[] = {YK_SCHEDULES, YK_DEFERRALS, "salvos",   "accounts",
-                                         "rooms",      "devices",    "settings", "locks"};
+    static const char *const inputs[] = {YK_SCHEDULES, YK_DEFERRALS, "salvos", "devices", "locks"};
 
     for (size_t i = 0; i < sizeof inputs / sizeof *inputs; i++) {
         if (yk_text_is(table, inputs[i])) {
@@ -55,7 +59,7 @@ void yk_scheduler_edited(struct yk_control *control, const char *table)
     }
     if (yk_text_is(table, "accounts") || yk_text_is(table, "rooms") ||
         yk_text_is(table, "settings")) {
-        json_object_clear(control->scheduler->flaws);
+        review_now(control); /* the timetable notices whether a plan can have changed */
     }
     if (yk_text_is(table, YK_DEFERRALS)) { /* somebody waits for the button to change */
         yk_record_show(control, YK_UPCOMING, YK_UPCOMING_RECORD);

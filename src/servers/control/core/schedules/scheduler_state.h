@@ -12,7 +12,7 @@ struct yk_scheduler {
     struct yk_timeline timeline;
     struct yk_timetable timetable;
     struct yk_agenda agenda;
-    json_t *flaws;            /* {OWNER: {PRESET: {record, text}}}: a cache, see yk_schedule_flaw */
+    json_t *flaws;            /* {OWNER: {PRESET: {record, rights, text}}}: see yk_schedule_flaw */
     json_int_t flaws_devices; /* the timetable's `devices` for which that is valid */
     yk_time channels_at; /* the earliest time for the next review of held and missed channels */
     yk_time review_at;

@@ -18,10 +18,50 @@ void yk_timetable_clear(struct yk_timetable *timetable)
     *timetable = (struct yk_timetable){0};
 }
 
+/* `text` may be NULL. Its end counts too, so that no two sequences of texts run together. */
+static json_int_t add_text(json_int_t sum, const char *text)
+{
+    return yk_checksum(sum, (struct yk_slice){(const uint8_t *)(text != NULL ? text : ""),
+                                              text != NULL ? strlen(text) + 1 : 1});
+}
+
+static json_int_t add_list(json_int_t sum, const json_t *texts)
+{
+    for (size_t i = 0; i < json_array_size(texts); i++) {
+        sum = add_text(sum, json_string_value(json_array_get(texts, i)));
+    }
+    return add_text(sum, texts != NULL ? "end" : NULL);
+}
+
+json_int_t yk_timetable_checksum_owner(struct yk_control *control, const char *owner)
+{
+    struct yk_rights rights = yk_rights_of(control, owner);
+
+    return add_list(add_text(0, yk_rank_name(rights.rank)), rights.rooms);
+}
+
+static json_int_t checksum_owners(struct yk_control *control)
+{
+    json_int_t sum = 0;
+    const char *name = NULL;
+    json_t *record = NULL;
+
+    json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
+        sum = add_text(
+            sum, YK_KEY_OF(yk_timetable_checksum_owner(control, yk_text_of(record, "owner"))));
+    }
+    return sum;
+}
+
 static json_int_t checksum_devices(struct yk_control *control)
 {
     json_int_t sum = 0;
+    const char *name = NULL;
+    json_t *room = NULL;
 
+    json_object_foreach (yk_records(control, "rooms"), name, room) {
+        sum = add_list(add_text(sum, name), json_object_get(room, "sources"));
+    }
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
         const struct yk_device *device = *at;
         const uint64_t facts[] = {device->serial,
@@ -30,12 +70,13 @@ static json_int_t checksum_devices(struct yk_control *control)
                                   device->has_traits,
                                   device->traits.can,
                                   device->formats,
+                                  yk_flag_of(device->settings, "was_in_room"),
                                   yk_is_left_out(control, yk_device_id(device))};
 
         sum = yk_checksum(sum, (struct yk_slice){(const uint8_t *)facts, sizeof facts});
-        sum = yk_checksum(sum, yk_slice_of(yk_device_name(device)));
-        sum = yk_checksum(sum, yk_slice_of(yk_device_alias(device)));
-        sum = yk_checksum(sum, yk_slice_of(device->traits.system.text));
+        sum = add_text(add_text(sum, yk_device_name(device)), yk_device_alias(device));
+        sum = add_text(add_text(sum, device->room), yk_device_link(device));
+        sum = add_text(sum, device->traits.system.text);
     }
     return sum;
 }
@@ -75,13 +116,14 @@ struct yk_timetable *yk_timetable_update(struct yk_timetable *timetable, struct 
         return timetable;
     }
 
-    json_int_t devices = checksum_devices(control);
+    json_int_t devices = checksum_devices(control), owners = checksum_owners(control);
 
-    if (timetable->ranks == NULL || timetable->devices != devices) {
+    if (timetable->ranks == NULL || timetable->devices != devices || timetable->owners != owners) {
         yk_timetable_clear(timetable);
         fill(timetable, yk_records(control, YK_SCHEDULES));
     }
     timetable->devices = devices;
+    timetable->owners = owners;
     timetable->revision = control->revision;
     return timetable;
 }

@@ -1,7 +1,7 @@
 /* timetable.h - the schedules in the order of their names, with what each of them sets.
  *
- * It is a cache, filled on demand. It must be cleared when a record or the clock changes, and
- * notices by itself when the devices have changed. */
+ * It is a cache, filled on demand. It notices by itself when devices, rooms or the owners' rights
+ * have changed, and must be cleared when another record or the clock does. */
 #pragma once
 
 #include "control/core/schedules/calendar.h"
@@ -44,13 +44,16 @@ struct yk_timetable {
     size_t count;
     json_t *ranks;      /* {NAME: index in `entries`} */
     json_int_t devices; /* a checksum of all that decides which screens a preset means */
-    uint64_t revision;  /* of the core, when that was computed */
+    json_int_t owners;  /* one of their rights */
+    uint64_t revision;  /* of the core, when those were computed */
 };
 
 void yk_timetable_clear(struct yk_timetable *timetable);
 /* Brings the timetable up to date, and returns it. */
 struct yk_timetable *yk_timetable_update(struct yk_timetable *timetable,
                                          struct yk_control *control);
+/* A checksum of the rights with which this account's schedules run. */
+json_int_t yk_timetable_checksum_owner(struct yk_control *control, const char *owner);
 /* NULL: there is no such schedule. */
 struct yk_timetable_entry *yk_timetable_find(const struct yk_timetable *timetable,
                                              const char *name);
