@@ -1,4 +1,6 @@
 /* An edit names what it will break; a schedule that it has broken says so, and its run alerts. */
+#include <stdlib.h>
+
 #include "control/core/model/state.h"
 #include "unit/alert_trace.h"
 
@@ -189,6 +191,73 @@ START_TEST(an_account_with_rooms_learns_no_other_names)
     MENTIONS(PROBLEM("marc"), "(Patio: news is not available in this room)");
     ck_assert_str_eq(PROBLEM("anna"),
                      "preset Open cannot run completely; ask an operator of all rooms");
+}
+END_TEST
+
+static uint64_t allocations;
+
+static void *count_allocation(size_t size)
+{
+    allocations++;
+    return malloc(size);
+}
+
+/* The JSON allocations of a call and its aftermath, which no load on the machine changes. */
+static uint64_t cost_of(const char *call)
+{
+    bar_pass(YK_SECOND);
+    allocations = 0;
+    json_set_alloc_funcs(count_allocation, free);
+    ck_assert_ptr_null(yk_text_of(bar_wait(bar_call("%s", call)), "error"));
+    bar_pass(10 * YK_MS);
+    json_set_alloc_funcs(malloc, free);
+    return allocations;
+}
+
+START_TEST(an_edit_that_changes_no_plan_costs_none)
+{
+    enum { PRESETS = 40, LINES = 30, PLANS = PRESETS * LINES };
+    static const char *const harmless[] = {
+        "root POST /impact {'edits':[" PUT("/rooms/Terrace", "{'screens':['patio']}") "]}",
+        "root PUT /sources/sat {'note':'Final'}",
+        "root PUT /sources/sat {'place':1}",
+        "root PUT /rooms/Bar {'place':1}",
+        "root PUT /accounts/marc {'token':true}",
+        "root PUT /accounts/sam {'role':'staff','token':true}"};
+    char lines[LINES * 48] = "";
+
+    open_site();
+    for (int i = 0; i < LINES; i++) {
+        yk_append(lines, sizeof lines, ",", "{'screen':'room:Bar','source':'sat'}");
+    }
+    for (int i = 0; i < PRESETS; i++) {
+        ANSWER(bar_call("root PUT /salvos/p%d {'lines':[%s]}", i, lines), "ok");
+        ANSWER(bar_call("marc PUT /schedules/s%d {'salvo':'p%d','times':['22:%02d']," DAILY "}", i,
+                        i, i),
+               "ok");
+    }
+    for (size_t i = 0; i < sizeof harmless / sizeof *harmless; i++) {
+        ck_assert_msg(cost_of(harmless[i]) < 3 * PLANS, "%s: %d", harmless[i], (int)allocations);
+    }
+    ck_assert_uint_gt(cost_of("root PUT /rooms/Terrace {'screens':['tv-1']}"), 6 * PLANS);
+}
+END_TEST
+
+START_TEST(each_edit_that_breaks_a_schedule_shows_at_once)
+{
+    static const char *const edits[] = {"root PUT /rooms/Terrace {'sources':['news']}",
+                                        "root PUT /sources/news {'everywhere':false}",
+                                        "root PUT /rooms/Terrace {'screens':['tv-*']}",
+                                        "root PUT /accounts/anna {'rooms':[]}",
+                                        "root PUT /accounts/anna {'role':'staff'}"};
+
+    for (size_t i = 0; i < sizeof edits / sizeof *edits; i++) {
+        open_site();
+        schedule("anna", "{'screen':'*','source':'news'}");
+        ck_assert_ptr_null(PROBLEM("root"));
+        CALL(edits[i], "ok");
+        ck_assert_msg(PROBLEM("root") != NULL, "%s", edits[i]);
+    }
 }
 END_TEST
 
@@ -468,6 +537,8 @@ int main(void)
         a_box_has_what_depends_on_its_devices,
         rooms_presets_and_accounts_have_schedules,
         an_account_with_rooms_learns_no_other_names,
+        an_edit_that_changes_no_plan_costs_none,
+        each_edit_that_breaks_a_schedule_shows_at_once,
         bad_requests_are_refused,
         a_skipped_setting_is_no_loss_and_a_lost_one_is_only_a_part,
         a_schedule_whose_owner_loses_a_room_says_so_and_runs_in_the_others,

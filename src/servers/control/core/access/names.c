@@ -167,16 +167,12 @@ static bool is_also_wall(const struct yk_rights *rights, const char *word,
            find_wall(rights, word) != NULL;
 }
 
-static json_t *describe_unknown(const struct yk_rights *rights, const char *word, enum yk_role role)
+static const char *find_nearest(const struct yk_rights *rights, const char *word, enum yk_role role)
 {
     json_t *walls = role == YK_ROLE_CONSUMER ? yk_records(rights->control, YK_WALLS) : NULL, *wall;
     const char **known, *near;
     size_t count = 0;
 
-    if (walls != NULL && yk_name_wall(rights, word) != NULL) {
-        return json_pack("{s:o, s:[]}", "text",
-                         json_sprintf("%s is a video wall; name one of its screens", word), "near");
-    }
     known = yk_allocate((2 * rights->control->devices.count + json_object_size(walls) + 1) *
                         sizeof *known);
     json_object_foreach (walls, near, wall) {
@@ -192,6 +188,18 @@ static json_t *describe_unknown(const struct yk_rights *rights, const char *word
     }
     near = yk_nearest(word, known, count);
     free(known);
+    return near;
+}
+
+static json_t *describe_unknown(const struct yk_rights *rights, const char *word, enum yk_role role)
+{
+    if (role == YK_ROLE_CONSUMER && yk_name_wall(rights, word) != NULL) {
+        return json_pack("{s:o, s:[]}", "text",
+                         json_sprintf("%s is a video wall; name one of its screens", word), "near");
+    }
+
+    const char *near = rights->has_stored_words ? NULL : find_nearest(rights, word, role);
+
     return json_pack(
         "{s:o, s:[s*]}", "text",
         near != NULL
@@ -242,12 +250,14 @@ static json_t *match_screens(const struct yk_rights *rights, const char *word, c
     struct yk_pattern pattern = yk_pattern_of(word);
     json_t *ids = json_array();
 
-    for (struct yk_device **at = yk_devices_in_order(rights->control); *at != NULL; at++) {
+    for (struct yk_device **at = rights->among != NULL ? rights->among
+                                                       : yk_devices_in_order(rights->control);
+         *at != NULL; at++) {
         if (is_candidate(rights, *at, YK_ROLE_CONSUMER) &&
-            (kind == YK_KIND_NONE ||
-             ((*at)->kind == kind && !yk_is_left_out(rights->control, yk_device_id(*at)))) &&
             (room != NULL ? yk_text_is((*at)->room, room)
-                          : yk_index_matches(rights->control, &pattern, *at))) {
+                          : yk_index_matches(rights->control, &pattern, *at)) &&
+            (kind == YK_KIND_NONE ||
+             ((*at)->kind == kind && !yk_is_left_out(rights->control, yk_device_id(*at))))) {
             json_array_append_new(ids, json_string(yk_device_id(*at)));
         }
     }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "control/core/access/visibility.h"
+#include "control/core/calls/impact_scope.h"
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/schedules/schedule.h"
@@ -135,7 +136,9 @@ static json_t *rehearse(struct rehearsal *rehearsal, json_t *who, const json_t *
 /* Numbers of screens. */
 struct loss {
     size_t lost, total;
-    size_t partly; /* those of `lost` that still get something */
+    size_t partly;    /* those of `lost` that still get something */
+    bool is_any;      /* also among the screens that the caller does not see */
+    bool needs_admin; /* a screen gets a setting that only an admin can make */
 };
 
 /* `name` is NULL for what the account does not see. */
@@ -169,16 +172,13 @@ static json_t *work_of(struct yk_control *control, const char *table, const char
     return work;
 }
 
-/* A removed screen is no loss unless a line still names it. */
-static void compare_work(struct rehearsal *rehearsal, const char *type, const char *table,
-                         const char *name)
+/* Takes over both objects. A removed screen is no loss unless a line still names it. */
+static struct loss compare_work(const struct rehearsal *rehearsal, json_t *before, json_t *after)
 {
     const struct yk_rights *rights = rehearsal->rights;
-    json_t *before = work_of(rights->control, table, name), *bits = NULL;
-    json_t *after = work_of(&rehearsal->after, table, name);
     struct loss loss = {0};
-    bool has_loss = false;
     const char *id = NULL;
+    json_t *bits = NULL;
 
     json_object_foreach (before, id, bits) {
         bool is_seen = yk_sees_device(rights, yk_device_find(rights->control, id));
@@ -186,17 +186,32 @@ static void compare_work(struct rehearsal *rehearsal, const char *type, const ch
             (json_integer_value(bits) & ~yk_integer_of(after, id)) != 0 &&
             (yk_device_find(&rehearsal->after, id) != NULL || json_object_get(after, id) != NULL);
 
-        has_loss = has_loss || is_lost;
+        loss.is_any = loss.is_any || is_lost;
+        loss.needs_admin |= ((json_integer_value(bits) | yk_integer_of(after, id)) &
+                             YK_LINE_SETTINGS & ~YK_STAFF_SETTINGS) != 0;
         loss.lost += is_seen && is_lost;
         loss.partly += is_seen && is_lost && yk_integer_of(after, id) != 0;
         loss.total += is_seen && json_integer_value(bits) != 0;
     }
-    if (has_loss) {
-        add(rehearsal, type,
-            loss.lost > 0 && yk_view_type(rights, table, name) != NULL ? name : NULL, loss);
-    }
     json_decref(before);
     json_decref(after);
+    return loss;
+}
+
+static struct loss loss_of(struct rehearsal *rehearsal, const char *table, const char *name)
+{
+    return compare_work(rehearsal, work_of(rehearsal->rights->control, table, name),
+                        work_of(&rehearsal->after, table, name));
+}
+
+static void add_work(struct rehearsal *rehearsal, const char *type, const char *table,
+                     const char *name, struct loss loss)
+{
+    if (loss.is_any) {
+        add(rehearsal, type,
+            loss.lost > 0 && yk_view_type(rehearsal->rights, table, name) != NULL ? name : NULL,
+            loss);
+    }
 }
 
 static bool has_changed(const struct rehearsal *rehearsal, const char *table, const char *key)
@@ -205,30 +220,90 @@ static bool has_changed(const struct rehearsal *rehearsal, const char *table, co
            yk_record(&rehearsal->after, table, key);
 }
 
+/* What the edits do to a preset that root runs. */
+struct finding {
+    bool is_affected;
+    struct loss loss;
+};
+
+static bool may_lose(const struct rehearsal *rehearsal, const struct yk_impact_scope *scope,
+                     const json_t *lines)
+{
+    json_t *before = json_object(), *after = json_object();
+
+    json_decref(yk_lines_check(scope->before, lines, before));
+    json_decref(yk_lines_check(scope->after, lines, after));
+
+    /* If a source has changed, even a gain can contradict one of the other lines. */
+    bool has_conflict = json_object_size(before) == 0 || json_object_size(after) == 0 ||
+                        (scope->after.among == NULL && !json_equal(before, after));
+
+    return compare_work(rehearsal, before, after).is_any || has_conflict;
+}
+
+/* Plans the whole preset only if it was edited, or if its affected lines lose something. */
+static struct finding examine(struct rehearsal *rehearsal, const struct yk_impact_scope *scope,
+                              const char *name, const json_t *preset)
+{
+    bool is_edited = has_changed(rehearsal, "salvos", name);
+    json_t *lines = rehearsal->changes_devices ? yk_impact_scope_lines(scope, preset) : NULL;
+    struct finding finding = {.is_affected = is_edited || json_array_size(lines) > 0};
+
+    if (is_edited || (finding.is_affected && may_lose(rehearsal, scope, lines))) {
+        finding.loss = loss_of(rehearsal, "salvos", name);
+    }
+    json_decref(lines);
+    return finding;
+}
+
+static void compare_schedule(struct rehearsal *rehearsal, const struct yk_schedule *schedule,
+                             struct finding preset)
+{
+    struct yk_rights owner = yk_rights_of(rehearsal->rights->control, schedule->owner);
+    bool has_other_owner = has_changed(rehearsal, "accounts", schedule->owner);
+    bool runs_as_root =
+        !has_other_owner && owner.rooms == NULL &&
+        owner.rank >= (preset.loss.needs_admin ? YK_RANK_ADMIN : YK_RANK_OPERATOR) &&
+        yk_record(&rehearsal->after, "salvos", schedule->salvo) != NULL;
+
+    if (has_other_owner || preset.is_affected) {
+        add_work(rehearsal, "schedule", YK_SCHEDULES, schedule->name,
+                 runs_as_root ? preset.loss : loss_of(rehearsal, YK_SCHEDULES, schedule->name));
+    }
+}
+
 static void compare_presets(struct rehearsal *rehearsal)
 {
-    const struct yk_control *control = rehearsal->rights->control;
+    struct yk_control *control = rehearsal->rights->control;
+    struct yk_impact_scope scope = yk_impact_scope_new(control, &rehearsal->after);
+    json_t *presets = yk_records(control, "salvos"), *record = NULL;
+    json_t *places = json_object(); /* {PRESET: index in `findings`}; the first stays zeroed */
+    struct finding *findings = yk_allocate((json_object_size(presets) + 1) * sizeof *findings);
     const char *name = NULL;
-    json_t *record = NULL;
 
+    json_object_foreach (presets, name, record) {
+        size_t place = json_object_size(places) + 1;
+
+        findings[place] = examine(rehearsal, &scope, name, record);
+        json_object_set_new(places, name, json_integer((json_int_t)place));
+    }
     json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
         struct yk_schedule schedule = yk_schedule_read(control, name);
-        bool is_over =
-            schedule.is_enabled && yk_schedule_next(control, &schedule) == YK_LOCAL_NEVER;
 
-        if (!is_over &&
-            (rehearsal->changes_devices || has_changed(rehearsal, "salvos", schedule.salvo) ||
-             has_changed(rehearsal, "accounts", schedule.owner))) {
-            compare_work(rehearsal, "schedule", YK_SCHEDULES, name);
+        if (!schedule.is_enabled || yk_schedule_next(control, &schedule) != YK_LOCAL_NEVER) {
+            compare_schedule(rehearsal, &schedule, findings[yk_integer_of(places, schedule.salvo)]);
         }
     }
-    json_object_foreach (yk_records(control, "salvos"), name, record) {
-        if ((rehearsal->changes_devices || has_changed(rehearsal, "salvos", name)) &&
-            !yk_flag_of(rehearsal->edited, name) &&
+    json_object_foreach (presets, name, record) {
+        if (!yk_flag_of(rehearsal->edited, name) &&
             yk_record(&rehearsal->after, "salvos", name) != NULL) {
-            compare_work(rehearsal, "salvo", "salvos", name);
+            add_work(rehearsal, "salvo", "salvos", name,
+                     findings[yk_integer_of(places, name)].loss);
         }
     }
+    free(findings);
+    json_decref(places);
+    yk_impact_scope_free(&scope);
 }
 
 static size_t count_gaps(const struct yk_control *control, const json_t *wall)

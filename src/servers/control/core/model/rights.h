@@ -14,6 +14,11 @@ struct yk_rights {
     enum yk_rank rank; /* its role; YK_RANK_NONE: there is no such account */
     json_t *rooms;     /* NULL: all */
     json_t *content;   /* the sources whose files it was given */
+
+    /* How its words are looked up; see access/names.h. */
+    bool has_stored_words; /* nobody has typed them, so an unknown one gets no suggestion */
+    struct yk_device *
+        *among; /* all that rooms and patterns can match, then NULL; NULL: any device */
 };
 
 struct yk_rights yk_rights_of(struct yk_control *control, const char *account);

@@ -3,7 +3,7 @@
 #include "control/core/model/hosts.h"
 #include "control/core/model/preset_part.h"
 #include "control/core/model/preset_walk.h"
-#include "control/core/switching/preset_run.h"
+#include "control/core/switching/switching.h"
 #include "control/core/switching/tuning.h"
 
 #define SOURCE_BIT ((json_int_t)1 << YK_SETTING_END)
@@ -57,23 +57,19 @@ static bool has_its_source(const struct yk_preset_target *target, void *control)
 }
 
 /* A room's part has no line for a removed source, which may have been another room's. */
-static json_t *check_part(struct yk_control *control, const char *name, const char *account)
+static json_t *check_part(const struct yk_rights *rights, const json_t *preset)
 {
-    struct yk_rights rights = yk_rights_of(control, account);
-    const json_t *preset = yk_record(control, "salvos", name);
-
-    return yk_preset_is_in_part(&rights, preset) &&
-                   !yk_preset_walk(&rights, json_object_get(preset, "lines"), has_its_source,
-                                   control)
+    return yk_preset_is_in_part(rights, preset) &&
+                   !yk_preset_walk(rights, json_object_get(preset, "lines"), has_its_source,
+                                   rights->control)
                ? json_string("one of its sources was removed")
                : NULL;
 }
 
-json_t *yk_preset_check(struct yk_control *control, const char *preset, const char *account,
-                        json_t *work)
+json_t *yk_lines_check(struct yk_rights rights, const json_t *lines, json_t *work)
 {
-    json_t *who = json_pack("{s:s?, s:s}", "account", account, "surface", "schedule");
-    struct yk_switch *plan = yk_preset_plan(control, preset, who, true);
+    json_t *who = json_pack("{s:s?, s:s}", "account", rights.account, "surface", "schedule");
+    struct yk_switch *plan = yk_plan_own(rights, who, lines, true);
     json_t *first = NULL;
 
     json_decref(who);
@@ -96,5 +92,17 @@ json_t *yk_preset_check(struct yk_control *control, const char *preset, const ch
         json_decref(flaw);
     }
     yk_switch_free(plan);
-    return first != NULL ? first : check_part(control, preset, account);
+    return first;
+}
+
+json_t *yk_preset_check(struct yk_control *control, const char *name, const char *account,
+                        json_t *work)
+{
+    struct yk_rights rights = yk_rights_of(control, account);
+    const json_t *preset = yk_record(control, "salvos", name);
+    json_t *lines = yk_preset_run_lines(&rights, preset);
+    json_t *flaw = yk_lines_check(rights, lines, work);
+
+    json_decref(lines);
+    return flaw != NULL ? flaw : check_part(&rights, preset);
 }

@@ -41,7 +41,8 @@ struct yk_switch *yk_preset_plan(struct yk_control *control, const char *preset,
                                  bool passes_locks)
 {
     json_t *lines = lines_of(control, preset, who);
-    struct yk_switch *plan = yk_plan_own(control, who, lines, passes_locks);
+    struct yk_switch *plan =
+        yk_plan_own(yk_rights_of(control, yk_text_of(who, "account")), who, lines, passes_locks);
 
     json_decref(lines);
     return plan;

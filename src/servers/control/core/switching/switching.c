@@ -379,6 +379,7 @@ static void run_lines(struct yk_call *call, const struct yk_run *run)
     struct yk_switch *request;
     bool is_good;
 
+    call->rights.has_stored_words = run->preset != NULL;
     if (!yk_check_lines(call, run->lines) ||
         (request = yk_switch_begin(call, run->preset != NULL ? "salvo" : "switch")) == NULL) {
         return;
@@ -427,21 +428,20 @@ json_t *yk_run_own(struct yk_control *control, json_t *who, json_int_t panel, ui
     return refusal;
 }
 
-struct yk_switch *yk_plan_own(struct yk_control *control, json_t *who, const json_t *lines,
+struct yk_switch *yk_plan_own(struct yk_rights rights, json_t *who, const json_t *lines,
                               bool passes_locks)
 {
+    struct yk_control *control = rights.control;
     json_int_t last_request = control->last_request;
     json_t *refusal = NULL;
-    struct yk_call call = {.control = control,
-                           .who = who,
-                           .rights = yk_rights_of(control, yk_text_of(who, "account")),
-                           .refusal = &refusal};
+    struct yk_call call = {.control = control, .who = who, .rights = rights, .refusal = &refusal};
     struct making making = {.call = &call,
                             .request = yk_switch_new(control, who, "salvo"),
                             .is_stored = true,
                             .is_lenient = true};
 
     control->last_request = last_request; /* a plan is no request */
+    call.rights.has_stored_words = true;
     making.request->is_preset = true;
     making.request->passes_locks = passes_locks;
     if (yk_check_lines(&call, lines) && add_lines(&making, lines)) {

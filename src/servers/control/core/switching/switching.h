@@ -27,7 +27,7 @@ json_t *yk_run_own(struct yk_control *control, json_t *who, json_int_t panel, ui
                    const struct yk_run *run);
 
 /* Returns the switch that a preset's lines would make now, to be freed; NULL: none. */
-struct yk_switch *yk_plan_own(struct yk_control *control, json_t *who, const json_t *lines,
+struct yk_switch *yk_plan_own(struct yk_rights rights, json_t *who, const json_t *lines,
                               bool passes_locks);
 
 /* Refuses the call if no frame could be sent now. */

@@ -1,0 +1,162 @@
+"""How long an edit holds up the control server of a large site, relative to one GET /state."""
+
+import argparse
+import datetime
+import pathlib
+import statistics
+import threading
+import time
+from collections.abc import Callable
+from typing import Any
+
+import case
+from control import Control
+from crowd import Crowd
+from figures import say
+from lab import Lab, wait_for
+
+SCREENS, SOURCES, ROOMS, PRESETS = 900, 100, 90, 256
+DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
+AFTERMATH_S = 1.5  # for the save, and for the events of an open page
+IDLE_S = 0.002
+REMOVAL = {"number": None}
+
+Request = tuple[str, str, Any]
+
+
+class Site:
+    """Each preset has a schedule. Half of them name every screen; the others have a line for each room, or `*`.
+
+    Only rooms and patterns reach the screen "spare". A page is open."""
+
+    def __init__(self, lab: Lab, divisor: int) -> None:
+        self.control = Control(lab.host("office"), site={"time_zone": "UTC"}).start()
+        self.screens = [f"tv-{n}" for n in range(SCREENS // divisor - 1)]
+        self.sources = [f"src-{n}" for n in range(SOURCES // divisor)]
+        crowd = Crowd(lab.host("crowd"))
+        for node in (*self.screens, "spare", *self.sources):
+            crowd.add(node, "producer" if node in self.sources else "consumer", node.upper(), can=["power", "tile"])
+        wait_for("all have numbers", lambda: self.count_numbered() == len(crowd.nodes), 120)
+        self.rooms = [self.screens[n :: ROOMS // divisor] for n in range(ROOMS // divisor)]
+        self.rooms[-1].append("spare")
+        for number, screens in enumerate(self.rooms):
+            self.control.call("PUT", f"/rooms/r{number}", {"screens": screens})
+        self.control.call("PUT", "/accounts/manager", {"role": "operator"})
+        for number in range(round(PRESETS / divisor)):
+            self.add_preset(number)
+        for offline in (self.screens[1], "spare"):  # only those can be removed or replaced
+            crowd.stop(offline)
+        crowd.add("new", "consumer", "New", can=["power", "tile"])
+        self.control.wait_heard("new")
+        stream = self.control.send("GET", "/events").getresponse()
+        threading.Thread(target=lambda: all(stream), daemon=True).start()
+
+    def count_numbered(self) -> int:
+        return sum(bool(one["number"]) for one in self.control.devices().values())
+
+    def add_preset(self, number: int) -> None:
+        kinds = (self.screens, [f"room:r{n}" for n in range(len(self.rooms))], self.screens, ["*"])
+        lines = [
+            {"screen": word, "source": self.sources[(number + n // 10) % len(self.sources)]}
+            for n, word in enumerate(kinds[number % len(kinds)])
+        ]
+        due = datetime.datetime.now(datetime.UTC) + datetime.timedelta(minutes=150 + 5 * number)
+        self.control.call("PUT", f"/salvos/p{number}", {"lines": lines})
+        self.control.call(
+            "PUT", f"/schedules/s{number}", {"salvo": f"p{number}", "days": DAYS, "times": [f"{due:%H:%M}"]}
+        )
+
+    def longest_turn_ms(self, request: Request) -> float:
+        """The longest stretch of CPU time in which the event loop has not waited, during the call and after it."""
+        assert self.control.process is not None
+        task = pathlib.Path(f"/proc/{self.control.process.pid}/task/{self.control.process.pid}")
+        answers: list[int] = []
+        call = threading.Thread(target=lambda: answers.append(status_of(self.control, request)))
+        longest = 0.0
+        began, waits = cpu_ms(task), count_waits(task)
+        call.start()
+        until = time.monotonic() + AFTERMATH_S
+        while time.monotonic() < until:
+            time.sleep(IDLE_S)
+            now, waits_now = cpu_ms(task), count_waits(task)
+            longest = max(longest, now - began)
+            if waits_now != waits:
+                began, waits = now, waits_now
+            if call.is_alive() or now - began > 50:
+                until = time.monotonic() + AFTERMATH_S
+        case.equal(answers, [200], f"the status of {request}")
+        return longest
+
+
+def status_of(control: Control, request: Request) -> int:
+    response = control.send(*request).getresponse()
+    response.read()
+    return int(response.status)
+
+
+def cpu_ms(task: pathlib.Path) -> float:
+    return int((task / "schedstat").read_text().split()[0]) / 1e6
+
+
+def count_waits(task: pathlib.Path) -> int:
+    return int((task / "status").read_text().partition("\nvoluntary_ctxt_switches:")[2].split()[0])
+
+
+def check(method: str, path: str, body: Any) -> Request:
+    return "POST", "/impact", {"edits": [{"method": method, "path": path, "body": body}]}
+
+
+def repeatable(site: Site) -> dict[str, Callable[[int], Request]]:
+    """By the number of the round."""
+    named, moved = site.screens[1], {"screens": [*site.rooms[0], site.screens[2]]}
+    return {
+        "state": lambda _: ("GET", "/state", None),
+        "check-move": lambda _: check("PUT", "/rooms/r0", moved),
+        "check-remove": lambda _: check("PUT", "/screens/spare", REMOVAL),
+        "note": lambda n: ("PUT", "/sources/src-3", {"note": f"Match {n}"}),
+        "link": lambda _: ("PUT", "/accounts/manager", {"token": True}),
+        "order-sources": lambda n: ("PUT", "/sources/src-3", {"place": n}),
+        "order-rooms": lambda n: ("PUT", "/rooms/r1", {"place": n}),
+        "order-presets": lambda n: ("PUT", "/salvos/p1", {"place": n}),
+        "check-remove-named": lambda _: check("PUT", f"/screens/{named}", REMOVAL),
+        "check-replace-named": lambda _: check("PUT", "/screens/new", {"replaces": named}),
+    }
+
+
+def single(site: Site) -> dict[str, Request]:
+    """In an order in which each can be made."""
+    wall = {"layout": "1x2", "screens": site.screens[4:6]}
+    return {
+        "move": ("PUT", "/rooms/r0", {"screens": [*site.rooms[0], site.screens[2]]}),
+        "week-after-move": ("GET", "/week", None),
+        "check-room-sources": check("PUT", "/rooms/r0", {"sources": ["src-2"]}),
+        "room-sources": ("PUT", "/rooms/r0", {"sources": ["src-2"]}),
+        "rename-room": ("PUT", "/rooms/r1", {"name": "Terrace"}),
+        "rename-screen": ("PUT", "/screens/tv-3", {"name": "Door"}),
+        "rename-source": ("PUT", "/sources/src-4", {"name": "Racing"}),
+        "number": ("PUT", "/screens/tv-3", {"number": 9000}),
+        "replace": ("PUT", "/screens/new", {"replaces": site.screens[1]}),
+        "remove": ("PUT", "/screens/spare", REMOVAL),
+        "import": ("PUT", "/devices", {"devices": [{"id": "tv-3", "role": "screen", "room": "r2"}]}),
+        "wall": ("PUT", "/walls/main", wall),
+        "lock": ("PUT", "/locks", {"screens": ["tv-3"]}),
+        "preset": ("PUT", "/salvos/p0", {"record": ["*"]}),
+        "schedule": ("PUT", "/schedules/s0", {"enabled": False}),
+        "skip": ("POST", "/schedules/s1/skip", {}),
+        "account": ("PUT", "/accounts/staff", {"role": "staff", "rooms": ["r2"]}),
+        "site": ("PUT", "/site", {"name": "Arena"}),
+        "remove-room": ("DELETE", "/rooms/r3", None),
+    }
+
+
+def edits(args: argparse.Namespace) -> None:
+    for divisor in (10,) if args.quick else (10, 1):
+        with Lab() as lab:
+            site = Site(lab, divisor)
+            figures = {
+                name: statistics.median(site.longest_turn_ms(request(n)) for n in range(min(args.rounds, 3)))
+                for name, request in repeatable(site).items()
+            }
+            figures |= {name: site.longest_turn_ms(request) for name, request in single(site).items()}
+            for name, turn_ms in figures.items():
+                say(f"edit-{name}", screens=SCREENS // divisor, turn_ms=turn_ms, states=turn_ms / figures["state"])
