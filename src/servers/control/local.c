@@ -36,8 +36,9 @@ const char *yk_local_private_socket(void)
 static int refuse(const char *path, struct yk_refusal *why)
 {
     yk_refuse(why, yk_file_exit(errno, YK_EXIT_CANNOT_MAKE),
-              "cannot create %s: %s; use \"systemctl start yoke-control\", or run as root", path,
-              strerror(errno));
+              "cannot create %s: %s; %sin a container, mount a tmpfs on " YK_CONTROL_FOLDER, path,
+              strerror(errno),
+              errno != EROFS ? "use \"systemctl start yoke-control\", or run as root; " : "");
     return -1;
 }
 

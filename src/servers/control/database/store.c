@@ -136,8 +136,8 @@ static bool create(struct yk_store *store, struct yk_refusal *why)
     sqlite3_free(bytes);
     sqlite3_close(session.db);
     if (error != 0) {
-        return yk_sql_refuse(
-            &session, strerror(error),
+        return yk_sql_refuse_file(
+            &session, error,
             "check that its directory exists, is writable and has free space (retrying)");
     }
     yk_backups_preserve(store->path, &store->warning);

@@ -1,13 +1,20 @@
 #include "control/database/store_sql.h"
 
 #include <errno.h>
+#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/owner.h"
 #include "command/place.h"
 #include "control/core/model/values.h"
 #include "control/database/backup.h"
 #include "control/database/damage.h"
+
+#define SERVICE_USER "yoke-control"
+#define OWNER_REMEDY(user)                                                     \
+    "check that the file and its directory belong to the server's user (" user \
+    ") and have write permission (retrying)"
 
 bool yk_sql_refuse(struct yk_sql_session *session, const char *cause, const char *remedy)
 {
@@ -16,6 +23,20 @@ bool yk_sql_refuse(struct yk_sql_session *session, const char *cause, const char
                                      session->store->path, cause, remedy);
     }
     return false;
+}
+
+bool yk_sql_refuse_file(struct yk_sql_session *session, int error, const char *remedy)
+{
+    struct passwd entry, *user = NULL;
+    char texts[1024], name[64], named[YK_REFUSAL_MAX];
+
+    snprintf(name, sizeof name, "ID %u", (unsigned)yk_owner_user());
+    if (getpwuid_r(yk_owner_user(), &entry, texts, sizeof texts, &user) == 0 && user != NULL) {
+        snprintf(name, sizeof name, "%s", user->pw_name);
+    }
+    snprintf(named, sizeof named, OWNER_REMEDY("%s"), name);
+    return yk_sql_refuse(session, strerror(error),
+                         error == EACCES && strcmp(name, SERVICE_USER) != 0 ? named : remedy);
 }
 
 void yk_sql_leave_alone(struct yk_sql_session *session, const char *cause, const char *remedy)
@@ -47,13 +68,12 @@ bool yk_sql_check(struct yk_sql_session *session, int code)
     } else if (code == SQLITE_CANTOPEN) {
         int error = sqlite3_system_errno(session->db);
 
-        yk_sql_refuse(
-            session, strerror(error),
+        yk_sql_refuse_file(
+            session, error,
             error == ENOENT
                 ? "check the host and the path, and that its disk is mounted; if the file is lost, "
                   "restore it (retrying)"
-                : "check that the file and its directory belong to the server's user "
-                  "(yoke-control) and have write permission (retrying)");
+                : OWNER_REMEDY(SERVICE_USER));
     } else if (code != SQLITE_OK && code != SQLITE_ROW && code != SQLITE_DONE) {
         yk_sql_refuse(session, sqlite3_errstr(code), "check disk space and permissions (retrying)");
     }

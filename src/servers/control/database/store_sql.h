@@ -18,6 +18,8 @@ struct yk_sql_session {
 /* Each records an error, unless there is one already. The first returns false; after the other two
  * the file is never touched again. */
 bool yk_sql_refuse(struct yk_sql_session *session, const char *cause, const char *remedy);
+/* The same for an errno. If access is denied to another user than the service's, it names that. */
+bool yk_sql_refuse_file(struct yk_sql_session *session, int error, const char *remedy);
 void yk_sql_leave_alone(struct yk_sql_session *session, const char *cause, const char *remedy);
 void yk_sql_report_damage(struct yk_sql_session *session, const char *cause);
 /* Records the error that SQLite's result `code` stands for, if any. Returns `is_good`. */

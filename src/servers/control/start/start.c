@@ -110,7 +110,19 @@ static bool provide_certificate(struct yk_certificate *certificate, const struct
     return good && (!web->has_tls || yk_certificate_load(certificate, web, why));
 }
 
-static bool check_served(struct yk_refusal *why)
+static bool runs_open(const json_t *state)
+{
+    const json_t *notes = json_object_get(state, "notes");
+
+    for (size_t i = 0; i < json_array_size(notes); i++) {
+        if (yk_text_is(yk_text_of(json_array_get(notes, i), "what"), "open")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool check_served(const struct yk_control_config *config, struct yk_refusal *why)
 {
     json_t *state = yk_client_ask("GET", "/state", NULL, why);
     const json_t *surface = web_surface(state);
@@ -118,6 +130,12 @@ static bool check_served(struct yk_refusal *why)
                 yk_refuse(why, YK_EXIT_CONFIG, "the web UI has not started: %s",
                           yk_client_text(surface, "why", JOURNAL));
 
+    if (config->shared.psk_file[0] != 0 && runs_open(state)) {
+        good = yk_refuse(why, YK_EXIT_CONFIG,
+                         "the server has started without the site key, because systemd has not "
+                         "passed it on; look for a drop-in that clears LoadCredential=, as in LXC "
+                         "(see docs/install/containers.md#lxc)");
+    }
     json_decref(state);
     return good;
 }
@@ -221,7 +239,7 @@ bool yk_control_start(const char *listen, int64_t built_s, struct yk_refusal *wh
     static struct yk_certificate certificate;
     bool good = check_host(why) && yk_control_config_load(&config, NULL, why) &&
                 check_site(&config, why) && prepare(&config, &certificate, listen, built_s, why) &&
-                start_and_enable(why) && check_served(why) && print_link(&config.web, why);
+                start_and_enable(why) && check_served(&config, why) && print_link(&config.web, why);
 
     if (good) {
         print_advice(&certificate, &config.web);
