@@ -117,6 +117,12 @@ venue-test: ## test: test appliance racks, screen settings, displays, schedules 
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/pjlink/node_modules $(TEST_PRELOADS)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/venue/run $(TESTS)
 
+.PHONY: container-test
+container-test: deb ## test: follow the manual's page on containers with Podman; needs root
+	$(Q)tools/deps container-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs encoder
+	$(Q)BUILD=$(BUILD) tests/container/run $(TESTS)
+
 .PHONY: week-test
 week-test: ## test: compare all alerts of a bar's week, with boxes and with appliances
 	$(Q)tools/deps control-test

@@ -398,6 +398,15 @@ STAGES = [
         needs="deb",
         **suite("tests/booted/usb", has_pauses=False),
     ),
+    Stage(
+        "container",
+        "make -o deb container-test TESTS='{tests}'",
+        "container-test",
+        f"{CODE} {RIGS} {INSTALLED} examples/container/* tests/container/*",
+        long=True,
+        needs="deb",
+        **suite("tests/container", has_pauses=False),
+    ),
     Stage("model", "make model", "model", "docs/model/* !*.md", long=True, nice=10),
     Stage(
         "cross",

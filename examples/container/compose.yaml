@@ -1,0 +1,32 @@
+# The control server with previews; see docs/install/containers.md.
+x-common: &common
+  image: localhost/yoke
+  network_mode: host  # multicast does not cross a container bridge
+  read_only: true
+  cap_drop: [ALL]
+  restart: unless-stopped
+
+services:
+  control:
+    <<: *common
+    tmpfs:
+      - /run/yoke-control:mode=1777
+    volumes:
+      - site:/etc/yoke
+      - tls:/etc/yoke-control
+      - data:/var/lib/yoke-control
+      - previews:/var/lib/yoke-preview
+
+  # It decodes untrusted video, so it gets neither the site key nor the database.
+  preview:
+    <<: *common
+    user: yoke-preview
+    entrypoint: /usr/libexec/yoke/yoke-preview
+    volumes:
+      - previews:/var/lib/yoke-preview
+
+volumes:
+  site:
+  tls:
+  data:
+  previews:
