@@ -62,7 +62,8 @@ def check_other_programs(engine: Engine) -> None:
     override.write_text(json.dumps({"services": copies}))
     engine.run("docker compose up -d snooper")
     wait_for("the snooper hears the screen", lambda: " tv " in engine.run("docker compose logs snooper"))
-    refused(engine.type("docker compose run --rm -T relay"), 78, "/etc/yoke/relay.json")
+    relay = engine.type("docker compose run --rm -T relay")  # Compose 2 can lose its exit status under Podman
+    true("/etc/yoke/relay.json: does not exist" in relay.err, relay)
     engine.run("docker compose rm --stop --force snooper")
     override.unlink()
 
