@@ -69,12 +69,15 @@ static bool is_dark_source(const struct yk_device *device, enum yk_fault fault)
     return device->role == YK_ROLE_PRODUCER && yk_fault_is(fault, YK_IS_DARK_INPUT);
 }
 
-/* A disk needs a person even if the picture is intact, or the TV is off. */
+/* A disk needs a person even if the picture is intact, or the TV is off. Only a problem whose alert
+ * does not wait can stand in for it. */
 static void note_disk(struct yk_control *control, struct yk_tracker *tracker,
-                      const struct yk_device *device, const struct yk_node_verdict *verdict)
+                      const struct yk_device *device, const struct yk_node_verdict *verdict,
+                      bool waits_for_screen)
 {
     const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
     bool has_own_problem = yk_id_equal(&verdict->node, &device->entry.id) &&
+                           !(waits_for_screen && is_dark_source(device, verdict->fault)) &&
                            state_of(control, tracker, device, verdict) == YK_PROBLEM_FAILING;
 
     if (has_own_problem || peer == NULL ||
@@ -212,11 +215,7 @@ void yk_survey_nodes(struct yk_control *control, struct yk_tracker *tracker, boo
         if (verdict.fault != YK_FAULT_NONE && !yk_is_removed(control, verdict.node.text)) {
             note_verdict(control, tracker, *at, &verdict);
         }
-        /* A fault whose alert may wait must not hide the disk. */
-        note_disk(control, tracker, *at,
-                  waits_for_screen && is_dark_source(*at, verdict.fault)
-                      ? &(struct yk_node_verdict){0}
-                      : &verdict);
+        note_disk(control, tracker, *at, &verdict, waits_for_screen);
     }
     ignore_empty_sources(tracker);
     keep_silent_sources(control, tracker);
