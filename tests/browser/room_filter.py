@@ -62,6 +62,12 @@ def test_a_filter_that_does_not_fit_gets_its_own_row_and_then_a_button(lab):
         equal(seen, {"All rooms", *ROOMS, *more}, "the rooms that the button reaches")
         true(now == first, "it returns to the first rooms")
 
+        anna.run("filterRooms('Suite 25')")
+        anna.wait("one room", lambda: len(anna.texts(".tile")) == 1)
+        for width in (1920, 820, 390):
+            anna.resize((width, 768))
+            anna.wait(f"the chosen room at {width}", lambda: "Suite 25" in anna.run(IN_SIGHT))
+
 
 def test_a_filter_that_fits_stays_in_the_top_bar(lab):
     venue = Venue(lab, {room: sites.numbered("TV", 9) for room in ("Bar", "Patio")}, ["Sky"], real=False)

@@ -57,12 +57,15 @@ function fitsTopBar(filter) {
 }
 
 /**
- * Shows the next rooms, or else the first again.
+ * It shows the next rooms. At the end, it points back to the first.
  * @param {HTMLElement} filter
  */
-function showMoreRooms(filter) {
-  const isAtEnd = filter.scrollLeft + filter.clientWidth >= filter.scrollWidth - 1;
-  filter.scrollTo({ left: isAtEnd ? 0 : filter.scrollLeft + filter.clientWidth * 0.75 });
+function buildMoreRooms(filter) {
+  const isAtEnd = () => filter.scrollLeft + filter.clientWidth >= filter.scrollWidth - 1;
+  const scroll = () => filter.scrollTo({ left: isAtEnd() ? 0 : filter.scrollLeft + filter.clientWidth * 0.75 });
+  const more = iconButton("right", "More rooms", scroll, "icon more-rooms");
+  filter.addEventListener("scroll", () => more.classList.toggle("back", isAtEnd()));
+  return more;
 }
 
 /**
@@ -100,5 +103,6 @@ function arrangeScreensHeader(parts) {
   placeHeaderParts(parts, hasOwnRow ? presetLayout(false) : shared, isOnTop && !hasOwnRow);
   if (isNew) {
     setHidden(moreRooms, !overflows(filter));
+    filter.querySelector("[aria-pressed=true]")?.scrollIntoView({ block: "nearest", inline: "nearest" });
   }
 }

@@ -53,7 +53,7 @@ const PHONE = matchMedia("(max-width: 700px)");
     ["aria-label", "title"].forEach((name) => parts.save.setAttribute(name, "Save as preset")); // a narrow window shows only its icon
     parts.toastArea = nest(make("div", "toast-place"), parts.hint);
     parts.filter.classList.add("room-filter");
-    parts.moreRooms = iconButton("right", "More rooms", () => showMoreRooms(parts.filter), "icon more-rooms");
+    parts.moreRooms = buildMoreRooms(parts.filter);
     parts.filterRow = nest(make("div", "filter-row"), parts.filter, parts.moreRooms);
     parts.presetRow = nest(make("div", "preset-row"), parts.presets, parts.save);
     tools.append(parts.presetRow);
