@@ -4,7 +4,8 @@ x-common: &common
   network_mode: host  # multicast does not cross a container bridge
   read_only: true
   cap_drop: [ALL]
-  restart: unless-stopped
+  restart: always  # Podman starts no other containers after a boot
+  stop_grace_period: 20s
 
 services:
   control:

@@ -16,12 +16,13 @@ from lab import PATIENCE, Host, Lab, wait_for
 from preview import Picture
 
 PAGE = "docs/install/containers.md"
+PASSWORD = "correct horse battery"  # noqa: S105
 
 
 def follow(engine: Engine, heading: str, pasted: str = "") -> str:
     """Types each command by itself, so that only `join` gets what is pasted."""
     (block,) = manual.blocks(PAGE, heading)
-    commands = re.split(r"(?<!\|)\n", block.replace("10.0.9.5", engine.host.address).strip())
+    commands = re.split(r"(?<![|\\])\n", block.replace("10.0.9.5", engine.host.address).strip())
     return [engine.run(line, pasted if line.endswith(" join") else "") for line in commands][-1]
 
 
@@ -102,7 +103,7 @@ def test_the_server_switches_shows_previews_and_outlives_its_containers(lab: Lab
     tv.wait_shows("pattern")
     wait_preview(admin)
     admin.call("PUT", "/salvos/Open", {"record": ["tv"]})
-    token = admin.call("PUT", "/accounts/anna", {"role": "operator", "token": True})["token"]
+    token = admin.call("PUT", "/accounts/anna", {"role": "admin", "password": PASSWORD, "token": True})["token"]
     true("No built-in certificate is due" in follow(engine, "Renew the certificate"), "the renewal")
     follow(engine, "Back up")
     with tarfile.open(engine.file("keys.tar")) as backup:
@@ -117,6 +118,13 @@ def test_the_server_switches_shows_previews_and_outlives_its_containers(lab: Lab
     anna = api.Client(tablet, token, engine.host.address, admin.tls)  # which trusts only the first CA
     wait_preview(anna)
     equal(anna.call("GET", "/salvos/Open")["lines"], [{"screen": "tv", "source": "pattern"}], "the preset")
+
+    engine.file("backup.db").write_bytes(anna.call("POST", "/backup", {"password": PASSWORD}))
+    engine.run("docker compose stop")
+    equal(engine.run("docker inspect -f '{{.State.ExitCode}}' $(docker ps -aq)").split(), ["0", "0"], "the stop")
+    engine.run("docker compose down --volumes")
+    follow(engine, "Restore")
+    wait_preview(anna)
     engine.run("docker compose down")
     check_mistakes(engine)
     engine.service.end()
