@@ -269,15 +269,24 @@ bool yk_control_may_upload(struct yk_control *control, const struct yk_caller *c
              yk_text_is(yk_box_of(control, call.name), call.name)));
 }
 
+#define METHODS_SIZE sizeof "GET, PUT, POST, DELETE"
+
+static void add_method(char known[METHODS_SIZE], const struct yk_api_row *row, const char *path)
+{
+    if (matches(&(struct yk_call){0}, row, row->method, path)) {
+        yk_append(known, METHODS_SIZE, ", ", "%s", row->method);
+    }
+}
+
 static void refuse_unknown(struct yk_call *call, const char *path)
 {
-    static const char *const methods[] = {"GET", "PUT", "POST", "DELETE"};
-    char known[sizeof "GET, PUT, POST, DELETE"] = "";
+    char known[METHODS_SIZE] = "";
 
-    for (size_t i = 0; i < sizeof methods / sizeof *methods; i++) {
-        if (find_row(&(struct yk_call){0}, methods[i], path)) {
-            yk_append(known, sizeof known, ", ", "%s", methods[i]);
-        }
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        add_method(known, &rows[i], path);
+    }
+    for (size_t i = 0; i < sizeof forwarded / sizeof *forwarded; i++) {
+        add_method(known, &forwarded[i].row, path);
     }
     yk_call_refuse(call, YK_ERROR_UNKNOWN, "%s%s; see /api/v1/openapi.json",
                    known[0] != 0 ? "wrong method: this endpoint takes only "
