@@ -212,7 +212,7 @@ def test_the_lines_of_the_guide_do_what_it_says(lab):
     start = re.search(r"^    (API=.*)", guide, re.M)[1].replace("https://10.0.9.5", "http://127.0.0.1")  # start.py uses TLS
     lines = re.findall(r"^    # .*: (.*)\n    (curl .*)", guide, re.M)
     env = {"TOKEN": re.search(r"once\): (\w+)", control.yoke("account", "bridge", "--role", "operator", "--token").out)[1], "no_proxy": "*"}
-    equal(len(lines), 10, "lines")
+    equal(len(lines), 11, "lines")
     for number, (wanted, line) in enumerate(lines):
         running = control.host.spawn(f"curl-{number}", ["sh", "-c", f"{start}; exec {line} --silent"], env)
         wait_for(f"{wanted} from {line}", lambda: wanted in running.log())

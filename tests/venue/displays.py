@@ -185,11 +185,23 @@ def test_a_command_for_an_offline_receiver_survives_a_crash_and_a_power_cut(lab:
     wait_for("the TV is off", lambda: device.cec[:2] == ["on", "off"])
 
 
-def test_an_expired_command_is_a_fault_and_is_not_sent(lab: Lab) -> None:
-    tv, rack = offline_receiver(lab, "off")
+def expire(lab: Lab, power: str) -> tuple[Agent, Appliance]:
+    """The agent is stopped, and the receiver has returned too late for the command."""
+    tv, rack = offline_receiver(lab, power)
     tv.stop()
     mark_file(tv).write_text(json.dumps({**mark_of(tv), "expires_at": 1}))
-    device = rack.decoder()
+    return tv, rack.decoder()
+
+
+def test_an_expired_off_is_dropped_without_a_fault(lab: Lab) -> None:
+    tv, device = expire(lab, "off")
+    tv.start().process.wait_log("the power command expired")
+    case.equal(commands_so_far(tv, device), [], "commands")
+    wait_display(tv, "unknown")
+
+
+def test_an_expired_on_is_a_fault_and_is_not_sent(lab: Lab) -> None:
+    tv, device = expire(lab, "on")
     wait_display(tv.start(), "unknown", "display-not-switched")
     case.equal(commands_so_far(tv, device), [], "commands")
     tv.stop()
