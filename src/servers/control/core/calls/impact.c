@@ -246,7 +246,8 @@ static struct finding examine(struct rehearsal *rehearsal, const struct yk_impac
                               const char *name, const json_t *preset)
 {
     bool is_edited = has_changed(rehearsal, "salvos", name);
-    json_t *lines = rehearsal->changes_devices ? yk_impact_scope_lines(scope, preset) : NULL;
+    json_t *lines =
+        rehearsal->changes_devices && !is_edited ? yk_impact_scope_lines(scope, preset) : NULL;
     struct finding finding = {.is_affected = is_edited || json_array_size(lines) > 0};
 
     if (is_edited || (finding.is_affected && may_lose(rehearsal, scope, lines))) {

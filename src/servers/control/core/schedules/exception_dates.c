@@ -128,7 +128,7 @@ json_t *yk_exception_list(const struct yk_rights *rights)
  * without turning them off. */
 static json_t *find_woken(const struct yk_call *call, const char *preset)
 {
-    struct yk_switch *plan = yk_preset_plan(call->control, preset, call->who, false);
+    struct yk_switch *plan = yk_preset_plan(call->control, preset, call->who);
     json_t *screens = json_object();
 
     if (plan == NULL) {

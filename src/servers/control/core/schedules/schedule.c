@@ -289,7 +289,7 @@ struct yk_switch *yk_schedule_plan(struct yk_control *control, const struct yk_s
     json_t *obstacle = yk_schedule_obstacle(control, schedule);
     json_t *who = yk_schedule_caller(schedule);
     struct yk_switch *plan =
-        obstacle == NULL ? yk_preset_plan(control, schedule->salvo, who, false) : NULL;
+        obstacle == NULL ? yk_preset_plan(control, schedule->salvo, who) : NULL;
 
     json_decref(who);
     json_decref(obstacle);

@@ -37,12 +37,11 @@ json_t *yk_preset_run(struct yk_control *control, const struct yk_preset_run *ru
     return problem;
 }
 
-struct yk_switch *yk_preset_plan(struct yk_control *control, const char *preset, json_t *who,
-                                 bool passes_locks)
+struct yk_switch *yk_preset_plan(struct yk_control *control, const char *preset, json_t *who)
 {
     json_t *lines = lines_of(control, preset, who);
     struct yk_switch *plan =
-        yk_plan_own(yk_rights_of(control, yk_text_of(who, "account")), who, lines, passes_locks);
+        yk_plan_own(yk_rights_of(control, yk_text_of(who, "account")), who, lines, false);
 
     json_decref(lines);
     return plan;

@@ -23,5 +23,4 @@ struct yk_preset_run {
 json_t *yk_preset_run(struct yk_control *control, const struct yk_preset_run *run,
                       struct yk_switch **request);
 /* Returns the switch that a run would make now, to be freed; NULL: none. */
-struct yk_switch *yk_preset_plan(struct yk_control *control, const char *preset, json_t *who,
-                                 bool passes_locks);
+struct yk_switch *yk_preset_plan(struct yk_control *control, const char *preset, json_t *who);
