@@ -170,7 +170,7 @@ static void drop_all(struct yk_control *control, enum yk_channel channel)
 {
     for (const char *key; (key = oldest_key(control, channel)) != NULL;) {
         yk_record_drop(control, tables[channel], key);
-        yk_control_is_due(control, control->save_at);
+        yk_control_wake_at(control, control->save_at);
     }
 }
 

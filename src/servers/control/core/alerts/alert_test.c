@@ -78,7 +78,7 @@ static void log_test(struct yk_control *control, struct yk_alert_queue *queue)
     json_object_set_new(row, "summary", json_sprintf("sent a test alert: %s", results));
     json_object_set(row, "test", json_true());
     yk_row_publish(control, row);
-    yk_control_is_due(control, control->save_at);
+    yk_control_wake_at(control, control->save_at);
 }
 
 static void answer_test(struct yk_control *control, struct yk_alert_queue *queue)

@@ -251,7 +251,7 @@ void yk_alerts_advance(struct yk_control *control)
         yk_control_is_due(control, alerts->tracker.surveyed_at +
                                        (is_busy ? BUSY_INTERVAL : IDLE_INTERVAL))) {
         survey(control);
-        yk_control_is_due(control, control->now + BUSY_INTERVAL);
+        yk_control_wake_at(control, control->now + BUSY_INTERVAL);
     }
 }
 

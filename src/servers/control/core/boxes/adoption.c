@@ -415,7 +415,7 @@ void yk_post_box(struct yk_call *call)
     adoption->ticket = call->ticket;
     call->ticket = 0;
     adoption->deadline = control->now + TIME_LIMIT;
-    yk_control_is_due(control, adoption->deadline);
+    yk_control_wake_at(control, adoption->deadline);
     yk_adoption_search_begin(&adoption->job, control, &adoption->order);
     begin_job(control, SEARCHING);
 }

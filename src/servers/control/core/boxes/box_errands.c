@@ -123,7 +123,7 @@ bool yk_box_review_is_due(struct yk_control *control, yk_time *at)
     if (is_due) {
         *at = control->now + REVIEW_INTERVAL;
     }
-    yk_control_is_due(control, *at + REVIEW_DELAY_MAX);
+    yk_control_wake_at(control, *at + REVIEW_DELAY_MAX);
     return is_due;
 }
 

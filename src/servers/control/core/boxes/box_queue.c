@@ -342,7 +342,7 @@ void yk_box_queue_add(struct yk_call *call, const char *box, json_t *arguments)
                                                    yk_text_is(yk_text_of(call->body, "wait"), "0"),
                                   .deadline = control->now + WAIT_LIMIT};
     yk_append((*end)->job.request.box, YK_BOX_ID_SIZE, "", "%s", box);
-    yk_control_is_due(control, (*end)->deadline);
+    yk_control_wake_at(control, (*end)->deadline);
     call->ticket = 0;
     if (call->verb == YK_BOX_UPDATE && updating != NULL && !yk_text_is(updating, box)) {
         char text[YK_REFUSAL_MAX] = "";

@@ -188,7 +188,7 @@ static void note_progress(struct yk_control *control, struct yk_presenting *pres
 {
     presentation->ends_at = control->now + PROGRESS_TIME;
     presentation->timeout_cause = YK_ENDED_SILENT;
-    yk_control_is_due(control, presentation->ends_at);
+    yk_control_wake_at(control, presentation->ends_at);
 }
 
 void yk_presentation_start(struct yk_call *call, struct yk_laptop *laptop)

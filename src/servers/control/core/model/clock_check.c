@@ -109,7 +109,7 @@ void yk_clock_review(struct yk_control *control)
     if (is_settled) {
         report(control, clocks->ahead_ms);
     }
-    yk_control_is_due(control, clocks->review_at); /* dropped frames set no timer of their own */
+    yk_control_wake_at(control, clocks->review_at); /* dropped frames set no timer of their own */
 }
 
 /* The node's slot, else an expired one; NULL: other nodes use all of them. */

@@ -51,11 +51,16 @@ void yk_control_note(struct yk_control *control, const char *word, const char *t
     }
 }
 
-bool yk_control_is_due(struct yk_control *control, yk_time at)
+void yk_control_wake_at(struct yk_control *control, yk_time at)
 {
     if (at > control->now && at < control->due) {
         control->due = at;
     }
+}
+
+bool yk_control_is_due(struct yk_control *control, yk_time at)
+{
+    yk_control_wake_at(control, at);
     return at <= control->now;
 }
 

@@ -140,6 +140,8 @@ void yk_control_send(struct yk_control *control, struct yk_frame *frame);
 void yk_control_note(struct yk_control *control, const char *word, const char *text);
 /* The same without the log. True if the text is new. */
 bool yk_control_note_quietly(struct yk_control *control, const char *word, const char *text);
+/* Asks for a tick at that time, unless it has already come. */
+void yk_control_wake_at(struct yk_control *control, yk_time at);
 /* True when the time has come; otherwise a tick will come then. */
 bool yk_control_is_due(struct yk_control *control, yk_time at);
 json_int_t yk_control_wall_ms(const struct yk_control *control);

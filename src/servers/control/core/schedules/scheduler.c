@@ -361,7 +361,7 @@ void yk_scheduler_advance(struct yk_control *control)
         follow_agenda(control);
         scheduler->review_at = control->now + PAUSE;
     }
-    yk_control_is_due(control, scheduler->review_at);
+    yk_control_wake_at(control, scheduler->review_at);
 }
 
 /* Takes the answer to our run out of the effects. Returns NULL when it has not come. */
@@ -392,7 +392,7 @@ void yk_scheduler_collect(struct yk_control *control)
         yk_report_result(control, scheduler->running, scheduler->running_name, answer);
         scheduler->running = 0;
         scheduler->review_at = control->now + PAUSE;
-        yk_control_is_due(control, control->now + 1); /* to save the result */
+        yk_control_wake_at(control, control->now + 1); /* to save the result */
         json_decref(answer);
     }
     yk_report_revisions(control);

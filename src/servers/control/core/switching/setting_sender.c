@@ -171,7 +171,7 @@ static void watch_message(struct yk_control *control, struct yk_device *device)
 
             state->message_due =
                 state->message_due != 0 ? yk_earlier(state->message_due, due) : due;
-            yk_control_is_due(control, due);
+            yk_control_wake_at(control, due);
         }
     }
 }
@@ -201,7 +201,7 @@ void yk_settings_advance(struct yk_control *control, struct yk_device *device)
             is_open || control->now < state->send_until ? control->now + state->pause : 0;
         state->pause = yk_resend_next(state->pause);
         state->retry_at = control->now + state->retry_pause;
-        yk_control_is_due(control, state->send_at);
+        yk_control_wake_at(control, state->send_at);
     }
 }
 
