@@ -1,3 +1,7 @@
+/* While an image is shown for the first time, x264 encodes it, and each packet is both sent and
+ * added to the image's recording. Each later keyframe sends that recording again from its start.
+ * When the image's turn in a playlist ends, the recording is kept, and its next turn needs no x264.
+ * A recording is dropped instead if it is too short for such a turn, or if the memory is full. */
 #include "encoder/recorder.h"
 
 #include <assert.h>
@@ -32,7 +36,8 @@ static int full_length(const struct yk_image_recording *recording)
     return (int)lround(fmin(start + rest + settling, period_us * per_us));
 }
 
-/* Nothing can be added in a later turn, in which a less busy host may send every frame. */
+/* True if the recording has a frame for each tick of this turn, or all that any turn needs. It cannot
+ * grow in a later turn, in which a less busy host may send more frames than this one has. */
 static bool is_complete(const struct yk_recorder *recorder)
 {
     const struct yk_image_recording *recording = recorder->current;
