@@ -1,0 +1,28 @@
+/* rehearsal.h - the site after the edits of POST /impact, and what has been found to depend on them. */
+#pragma once
+
+#include "control/core/model/rights.h"
+
+struct yk_rehearsal {
+    struct yk_control after;        /* shares all that an edit only reads */
+    const struct yk_rights *rights; /* of the caller, in the original */
+    json_t *removed;                /* {ID: true} of the devices that get no successor */
+    json_t *edited;                 /* {NAME: true} of the presets that the edits name */
+    bool changes_devices;           /* or their rooms and names, and so perhaps any preset */
+    json_t *dependents;
+    json_int_t hidden;
+};
+
+/* Numbers of screens. */
+struct yk_loss {
+    size_t lost, total;
+    size_t partly;    /* those of `lost` that still get something */
+    bool is_any;      /* also among the screens that the caller does not see */
+    bool needs_admin; /* a screen gets a setting that only an admin can make */
+};
+
+/* impact.c: lists a dependent. `name` is NULL for what the account does not see. */
+void yk_rehearsal_add(struct yk_rehearsal *rehearsal, const char *type, const char *name,
+                      struct yk_loss loss);
+/* impact_presets.c: lists the schedules and presets that lose something. */
+void yk_rehearsal_compare_presets(struct yk_rehearsal *rehearsal);
