@@ -87,100 +87,105 @@ static bool is_overdue(const struct yk_control *control, double ran_ms, yk_time 
     return age >= (double)after && age > (double)(control->now - control->started_at);
 }
 
-/* True if the screen has had power since then, and nothing has switched it. */
-static bool has_stayed_on(const struct yk_control *control, const struct yk_device *screen,
-                          json_int_t since_ms)
-{
-    return yk_device_is_live(control, screen) && screen->started_ms < since_ms &&
-           yk_device_verdict(control, screen).off == YK_OFF_NO &&
-           screen->position.request < since_ms &&
-           screen->setting_state.origins[YK_SETTING_POWER].request < since_ms;
-}
+/* A schedule's last run, which is still running, has failed, or has left something out. */
+struct last_run {
+    struct yk_schedule schedule;
+    const json_t *progress, *row;
+    const char *due, *text, *preset;
+    bool is_overdue;
+    char key[YK_SURVEY_KEY_SIZE];
+};
 
-/* A missed run that only switches off does no harm unless it has left a TV on. */
-static bool is_harmless_miss(struct yk_control *control, const char *name, const json_t *last)
+static void note_failure(const struct yk_control *control, struct yk_tracker *tracker,
+                         const struct last_run *run)
 {
-    json_int_t due_ms = (json_int_t)json_number_value(json_object_get(last, "due")) * 1000;
-    json_t *powers = yk_schedule_powers(control, name), *power = NULL;
-    bool is_harmless = json_object_size(powers) > 0 && yk_powers_are_off(powers);
-    const char *id = NULL;
+    const struct yk_tracked *waiting = yk_problem_find(tracker, WAITING_KEY);
+    /* The alert of a dead site continues for the runs that it has missed. */
+    bool is_known = has_result(run->row, YK_RUN_MISSED) && waiting != NULL &&
+                    waiting->is_reported[YK_OUTLET_ALERTS];
+    /* Locked or unresponsive screens are reported by themselves. */
+    bool is_due_to_screens = json_equal(json_object_get(run->progress, "locked_run"),
+                                        json_object_get(run->row, "request"));
+    struct yk_alert_finding *finding = note_run(
+        tracker,
+        key_of_run(control, run->schedule.serial, run->row, is_known ? WAITING_KEY : run->key),
+        !has_result(run->row, YK_RUN_RUNNING) && !is_due_to_screens,
+        json_sprintf("schedule %s failed at %s: %s", run->schedule.name, run->due, run->text),
+        json_sprintf("run the preset %s by hand if it is still needed", run->preset));
 
-    json_object_foreach (powers, id, power) {
-        is_harmless = is_harmless && !has_stayed_on(control, yk_device_find(control, id), due_ms);
-    }
-    json_decref(powers);
-    return is_harmless;
+    finding->is_urgent = run->is_overdue;
 }
 
 /* A partial run is a failure only if it was incomplete. Otherwise its screens were locked, changed
  * by hand, or have problems of their own. */
+static void note_incomplete(struct yk_control *control, struct yk_tracker *tracker,
+                            const struct last_run *run, const json_t *missed)
+{
+    const json_t *incomplete = json_object_get(run->progress, "incomplete");
+    bool is_partial = has_result(run->row, YK_RUN_PARTIAL);
+    char key[YK_SURVEY_KEY_SIZE] = "";
+    const char *screen = NULL;
+    json_t *value = NULL;
+
+    yk_append(key, sizeof key, "", "%s %" JSON_INTEGER_FORMAT, run->key,
+              incomplete != NULL ? yk_integer_of(incomplete, "since")
+                                 : yk_integer_of(run->progress, "channels_run"));
+
+    struct yk_alert_finding *finding = note_run(
+        tracker, is_partial ? key_of_run(control, run->schedule.serial, run->row, key) : key,
+        is_partial,
+        json_sprintf("schedule %s was incomplete at %s: %s", run->schedule.name, run->due,
+                     run->text),
+        yk_lost_screens_find(control, &run->schedule, NULL) > 0
+            ? json_string(YK_LOST_SCREENS_REMEDY)
+            : json_sprintf("correct the preset %s, and run it by hand if it is still needed",
+                           run->preset));
+
+    finding->is_urgent = incomplete != NULL && run->is_overdue;
+    add_missed_channels(control, finding, missed);
+    json_object_foreach (json_object_get(incomplete, "screens"), screen, value) {
+        if (yk_device_find(control, screen) != NULL) {
+            json_array_append_new(finding->screens, json_string(screen));
+        }
+    }
+}
+
 static void survey_schedule(struct yk_control *control, struct yk_tracker *tracker,
                             const char *name, json_int_t serial, const json_t *missed,
                             yk_time after)
 {
     const json_t *progress = yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(serial));
     const json_t *last = json_object_get(progress, "last");
-    const json_t *incomplete = json_object_get(progress, "incomplete");
-    bool is_incomplete = incomplete != NULL || json_array_size(missed) > 0;
-    bool is_running = has_result(last, YK_RUN_RUNNING);
-    bool is_partial = has_result(last, YK_RUN_PARTIAL);
-    bool has_failed = has_result(last, YK_RUN_FAILED) ||
-                      (has_result(last, YK_RUN_MISSED) && !is_harmless_miss(control, name, last));
-    /* Locked or unresponsive screens are reported by themselves. */
-    bool is_due_to_screens =
-        json_equal(json_object_get(progress, "locked_run"), json_object_get(last, "request"));
-    char key[YK_SURVEY_KEY_SIZE] = "";
+    bool is_incomplete =
+        json_object_get(progress, "incomplete") != NULL || json_array_size(missed) > 0;
+    bool lacks_success =
+        has_result(last, YK_RUN_RUNNING) || has_result(last, YK_RUN_FAILED) ||
+        (has_result(last, YK_RUN_MISSED) && !yk_is_harmless_miss(control, name, last));
 
-    if (!is_running && !has_failed && !is_incomplete) {
+    if (!lacks_success && !is_incomplete) {
         return;
     }
 
-    struct yk_schedule schedule = yk_schedule_read(control, name);
     double ran_ms = json_real_value(json_object_get(last, "time")) * 1000;
-    const char *due = text_or_unknown(yk_text_of(last, "due_local"));
-    const char *text = text_or_unknown(yk_text_of(last, "text"));
-    const char *preset = text_or_unknown(schedule.salvo), *screen = NULL;
-    json_t *value = NULL;
+    struct last_run run = {.schedule = yk_schedule_read(control, name),
+                           .progress = progress,
+                           .row = last,
+                           .due = text_or_unknown(yk_text_of(last, "due_local")),
+                           .text = text_or_unknown(yk_text_of(last, "text")),
+                           .is_overdue = is_overdue(control, ran_ms, after)};
 
-    if (!schedule.is_enabled || (yk_schedule_next(control, &schedule) == YK_LOCAL_NEVER &&
-                                 (double)(yk_control_wall_ms(control) - LAST_RUN_MS) > ran_ms)) {
+    if (!run.schedule.is_enabled ||
+        (yk_schedule_next(control, &run.schedule) == YK_LOCAL_NEVER &&
+         (double)(yk_control_wall_ms(control) - LAST_RUN_MS) > ran_ms)) {
         return;
     }
-    yk_append(key, sizeof key, "", SCHEDULE_KEY "%" JSON_INTEGER_FORMAT, serial);
-    if (is_running || has_failed) {
-        const struct yk_tracked *waiting = yk_problem_find(tracker, WAITING_KEY);
-        /* The alert of a dead site continues for the runs that it has missed. */
-        bool is_known = has_result(last, YK_RUN_MISSED) && waiting != NULL &&
-                        waiting->is_reported[YK_OUTLET_ALERTS];
-        struct yk_alert_finding *failure =
-            note_run(tracker, key_of_run(control, serial, last, is_known ? WAITING_KEY : key),
-                     has_failed && !is_due_to_screens,
-                     json_sprintf("schedule %s failed at %s: %s", name, due, text),
-                     json_sprintf("run the preset %s by hand if it is still needed", preset));
-
-        failure->is_urgent = is_overdue(control, ran_ms, after);
+    run.preset = text_or_unknown(run.schedule.salvo);
+    yk_append(run.key, sizeof run.key, "", SCHEDULE_KEY "%" JSON_INTEGER_FORMAT, serial);
+    if (lacks_success) {
+        note_failure(control, tracker, &run);
     }
-    if (!is_incomplete) {
-        return;
-    }
-    yk_append(key, sizeof key, " ", "%" JSON_INTEGER_FORMAT,
-              incomplete != NULL ? yk_integer_of(incomplete, "since")
-                                 : yk_integer_of(progress, "channels_run"));
-
-    struct yk_alert_finding *finding = note_run(
-        tracker, is_partial ? key_of_run(control, serial, last, key) : key, is_partial,
-        json_sprintf("schedule %s was incomplete at %s: %s", name, due, text),
-        yk_lost_screens_find(control, &schedule, NULL) > 0
-            ? json_string(YK_LOST_SCREENS_REMEDY)
-            : json_sprintf("correct the preset %s, and run it by hand if it is still needed",
-                           preset));
-
-    finding->is_urgent = incomplete != NULL && is_overdue(control, ran_ms, after);
-    add_missed_channels(control, finding, missed);
-    json_object_foreach (json_object_get(incomplete, "screens"), screen, value) {
-        if (yk_device_find(control, screen) != NULL) {
-            json_array_append_new(finding->screens, json_string(screen));
-        }
+    if (is_incomplete) {
+        note_incomplete(control, tracker, &run, missed);
     }
 }
 

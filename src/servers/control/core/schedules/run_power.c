@@ -1,5 +1,6 @@
 #include "control/core/schedules/run_power.h"
 
+#include "control/core/model/device_status.h"
 #include "control/core/schedules/deferrals.h"
 #include "control/core/schedules/scheduler_state.h"
 
@@ -25,7 +26,9 @@ static enum yk_power read_power(const struct yk_target **target, const struct yk
     return power != YK_POWER_AUTO ? power : has_source ? YK_POWER_ON : YK_POWER_OFF;
 }
 
-json_t *yk_schedule_powers(struct yk_control *control, const char *name)
+/* Returns a new object with all that a schedule sets: {ID: YK_POWER_ON, YK_POWER_OFF, or else
+ * YK_POWER_UNSET}. With `power=auto`, a TV follows the source that it gets. */
+static json_t *powers_of(struct yk_control *control, const char *name)
 {
     struct yk_targets targets =
         yk_timetable_targets(control, yk_timetable_find(yk_scheduler_timetable(control), name));
@@ -44,7 +47,7 @@ static void add_run(struct yk_waiting_runs *waiting, struct yk_control *control,
 {
     json_int_t serial = yk_integer_of(yk_record(control, YK_SCHEDULES, run->name), "serial");
     const json_t *deferred = yk_deferrals_at(control, serial, run->due);
-    json_t *powers = yk_schedule_powers(control, run->name), *power = NULL;
+    json_t *powers = powers_of(control, run->name), *power = NULL;
     const char *id = NULL;
 
     json_object_foreach (powers, id, power) {
@@ -80,16 +83,7 @@ struct yk_waiting_runs yk_waiting_runs(struct yk_control *control)
     return waiting;
 }
 
-bool yk_waiting_runs_only_switch_off(struct yk_control *control)
-{
-    json_t *powers = yk_waiting_runs(control).powers;
-    bool are_off = yk_powers_are_off(powers);
-
-    json_decref(powers);
-    return are_off;
-}
-
-bool yk_powers_are_off(json_t *powers)
+static bool are_all_off(json_t *powers)
 {
     const char *id = NULL;
     json_t *power = NULL;
@@ -100,4 +94,37 @@ bool yk_powers_are_off(json_t *powers)
         }
     }
     return true;
+}
+
+bool yk_waiting_runs_only_switch_off(struct yk_control *control)
+{
+    json_t *powers = yk_waiting_runs(control).powers;
+    bool are_off = are_all_off(powers);
+
+    json_decref(powers);
+    return are_off;
+}
+
+/* True if the screen has had power since then, and nothing has switched it. */
+static bool has_stayed_on(const struct yk_control *control, const struct yk_device *screen,
+                          json_int_t since_ms)
+{
+    return yk_device_is_live(control, screen) && screen->started_ms < since_ms &&
+           yk_device_verdict(control, screen).off == YK_OFF_NO &&
+           screen->position.request < since_ms &&
+           screen->setting_state.origins[YK_SETTING_POWER].request < since_ms;
+}
+
+bool yk_is_harmless_miss(struct yk_control *control, const char *name, const json_t *last)
+{
+    json_int_t due_ms = (json_int_t)json_number_value(json_object_get(last, "due")) * 1000;
+    json_t *powers = powers_of(control, name), *power = NULL;
+    bool is_harmless = json_object_size(powers) > 0 && are_all_off(powers);
+    const char *id = NULL;
+
+    json_object_foreach (powers, id, power) {
+        is_harmless = is_harmless && !has_stayed_on(control, yk_device_find(control, id), due_ms);
+    }
+    json_decref(powers);
+    return is_harmless;
 }

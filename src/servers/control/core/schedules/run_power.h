@@ -5,17 +5,14 @@
 
 /* What the runs would do that are due, but have to wait. */
 struct yk_waiting_runs {
-    json_t *powers;      /* {SCREEN: a yk_power}, as yk_schedule_powers; the last run counts */
+    json_t *powers;      /* {SCREEN: on, off, or else YK_POWER_UNSET}; the last run counts */
     const char *opening; /* the last schedule that switches a TV on; NULL: none */
     yk_local_time due;   /* of that one, with its delay */
 };
 
-/* Returns a new object with all that a schedule sets: {ID: YK_POWER_ON, YK_POWER_OFF, or else
- * YK_POWER_UNSET}. With `power=auto`, a TV follows the source that it gets. */
-json_t *yk_schedule_powers(struct yk_control *control, const char *name);
 /* The caller frees `powers`. */
 struct yk_waiting_runs yk_waiting_runs(struct yk_control *control);
 /* True also if no run waits. */
 bool yk_waiting_runs_only_switch_off(struct yk_control *control);
-/* True when all values of such an object are YK_POWER_OFF. */
-bool yk_powers_are_off(json_t *powers);
+/* True if the schedule's missed run `last` only switches off, and has left no TV on. */
+bool yk_is_harmless_miss(struct yk_control *control, const char *name, const json_t *last);
