@@ -303,6 +303,17 @@ def test_a_running_screen_keeps_its_route_and_changes_its_projector(lab: Lab) ->
     equal(json.loads((host.state / "a.json").read_text())["pairing"]["producer"], "news", "the route")
 
 
+def test_a_leftover_password_does_not_shorten_a_rollback(lab: Lab) -> None:
+    host = Host(lab)
+    Projector(host.host, Model(PASSWORD))
+    host.configure("consumer", {"type": "igmp", "player": "screen"})
+    before = host.files()
+    host.write("a.pjlink", b"left by a power cut")
+    host.systemd.before_command = lambda line: "planted failure" if line.startswith("daemon-reload") else None
+    refused(host.change("--display", ":3", "--power", "pjlink:127.0.0.1", given=PASSWORD), 78, "planted failure")
+    equal(host.files(), before, "the files after the failure")
+
+
 def test_a_usb_source_keeps_its_port_and_its_own_devices(lab: Lab) -> None:
     host = Host(lab)
     host.host.run(["mount", "-t", "tmpfs", "tmpfs", "/sys/bus"])

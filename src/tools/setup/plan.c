@@ -142,6 +142,7 @@ void yk_plan_print(const struct yk_plan *plan)
             yk_print(stdout, "chmod 600 %s", step->what);
             break;
         case YK_STEP_UNLINK:
+        case YK_STEP_DISCARD:
         case YK_STEP_DELETE:
             yk_print(stdout, "rm -d %s", step->what);
             break;
@@ -402,6 +403,7 @@ static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_
     case YK_STEP_RUN:
         return run_command(step->what, why);
     case YK_STEP_UNLINK:
+    case YK_STEP_DISCARD:
     case YK_STEP_DELETE:
         return remove_path(step->what, why);
     case YK_STEP_UNCACHE:
@@ -447,6 +449,7 @@ static bool undo_step(const struct yk_step *step, struct yk_refusal *why)
         return run_command(step->what, why);
     case YK_STEP_RUN:
         return step->with[0] == 0 || run_command(step->with, why);
+    case YK_STEP_DISCARD:
     case YK_STEP_FORGET:
     case YK_STEP_UNCACHE:
     case YK_STEP_DELETE:

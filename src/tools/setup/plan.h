@@ -19,6 +19,7 @@ enum yk_step_kind {
     YK_STEP_RUN,       /* runs the command `what`; the command `with` undoes it, unless it is "" */
     YK_STEP_ON_UNDO,   /* does nothing; the command `what` runs when the plan is undone */
     YK_STEP_UNLINK,    /* removes `what`: a file with the content `before`, else a link to `with` */
+    YK_STEP_DISCARD,   /* removes the leftover `what`, which an undo does not need */
     YK_STEP_FORGET,    /* removes the state file `what` for good, unless an agent uses it */
     YK_STEP_UNCACHE,   /* removes the cache folder `what` for good */
     YK_STEP_DELETE     /* removes the file or empty folder `what` for good */

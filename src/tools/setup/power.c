@@ -406,7 +406,7 @@ void yk_power_plan(struct yk_plan *plan, const struct yk_draft *draft)
             json_object_get(json_object_get(draft->document, "display"), "password_file"));
 
         if (draft->before != NULL && yk_file_is_there(path)) { /* left by a power cut */
-            yk_plan_add(plan, YK_STEP_DELETE, "", "%s", path);
+            yk_plan_add(plan, YK_STEP_DISCARD, "", "%s", path);
         }
         snprintf(line, sizeof line, "%s\n", draft->display_password);
         yk_plan_add(plan, YK_STEP_SECRET, line, "%s", path);
