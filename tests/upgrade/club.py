@@ -168,7 +168,8 @@ def club_schedules(lab, release):
     values["alerts"] = {
         str(one["id"]): stable(one, DERIVED | SENTENCES) for one in admin.call("GET", "/alerts")["alerts"]
     }
-    club.set_clock("20:00")
+    # A run is stamped a quarter of a second before its time. At 20:00, that could precede the server's start.
+    club.set_clock("19:59:59")
     wait_runs(admin, *LATE)
     values["on time"] = club.pairings() | {"tunes": list(club.tuner.tunes)}
     club.set_clock("20:30")
