@@ -294,4 +294,4 @@ help: ## maintenance: list the targets
 	    sed -nE "s/^([a-z_.-]+):.*## $$group: /  make \1\t/p" $(filter-out %.d,$(MAKEFILE_LIST)) | LC_ALL=C sort | expand -t 30; \
 	done
 
--include $(shell find $(BUILD) $(foreach other,deb debian cross devices failed image lint packages release releases roots san,-path $(BUILD)/$(other) -prune -o) -name '*.d' -type f -print 2>/dev/null)
+-include $(shell find $(BUILD) $(foreach other,deb debian cross devices failed image lint manual packages release releases roots san,-path $(BUILD)/$(other) -prune -o) -name '*.d' -type f -print 2>/dev/null)

@@ -1,4 +1,4 @@
-"""The release script in a small repository, with stand-ins for the scripts that build packages and images."""
+"""The release script in a small repository, with stand-ins for the scripts that build the other parts."""
 
 import base64
 import fcntl
@@ -14,11 +14,12 @@ from lab import ROOT, command
 
 # Each logs its part, writes its files, and then runs $HOOK.
 STAND_INS = {
+    "tools/manual/build": 'part=manual; echo $part >"$1/yoke-$(cat VERSION)-manual.zip"',
     "tools/release/packages": 'part=$1-$2; mkdir "$3"; cat >"$3/yoke.deb"',
     "image/build": 'part=image$WEB; test -s "$IMAGE_PACKAGES/yoke.deb"; mkdir -p "$1/web"; cd "$1/${WEB:+web}"\n'
     "echo $part | tee yoke.img.gz yoke-1.update packages.txt >update-key.txt",
 }
-PARTS = ["12-amd64", "12-arm64", "13-amd64", "13-arm64", "image", "image1"]
+PARTS = ["12-amd64", "12-arm64", "13-amd64", "13-arm64", "image", "image1", "manual"]
 FAIL_IN_LAST_PART = "[ $part != image1 ]"
 
 

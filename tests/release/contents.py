@@ -7,6 +7,7 @@ import json
 import os
 import re
 import shutil
+import zipfile
 
 import download
 import history
@@ -50,6 +51,11 @@ def test_the_sets_are_complete_and_have_no_private_key(lab):
             command(["dpkg-deb", "--raw-extract", package, lab.dir / package.stem])
     check_no_private_key(lab.dir)
     check_no_private_key(download.folder())
+
+
+def test_the_manual_is_of_this_version(lab):
+    with zipfile.ZipFile(download.folder() / f"{NAME}-manual.zip") as archive:
+        true(f"yoke {VERSION} manual" in archive.read(f"{NAME}-manual/docs/README.html").decode(), "another title")
 
 
 def test_each_version_is_an_upgrade(lab):

@@ -71,6 +71,7 @@ def check_names(release):
         *SIGNATURE_FILES,
         "build.txt",
         "update-key.txt",
+        f"{NAME}-manual.zip",
         f"{NAME}-source.tar.gz",
         *(f"{set_name(*platform)}.tar" for platform in PLATFORMS),
         *(f"{NAME}{kind}.{ending}" for kind in ("", "-web") for ending in ("img.gz", "update", "packages.txt")),

@@ -69,7 +69,7 @@ def lab(release: int) -> Stage:
     )
 
 
-CONTROL = f"{CODE} {RIGS} systemd/* image/* tests/control/*"
+CONTROL = f"{CODE} {RIGS} systemd/* image/* examples/recipes/* tests/control/*"
 RECOVERY = f"{SRC} {RIGS} systemd/* image/* tests/recovery/* tests/upgrade/releases/*"
 RECOVERY_BASICS = (
     "repair.a_truncated repair.a_failed_read replacement.a_new_box_gets stolen.nothing_on "
@@ -254,6 +254,15 @@ STAGES = [
         "release-basics",
         RELEASE,
         default="basics",
+        **suite("tests/release", has_pauses=False),
+    ),
+    Stage(
+        "manual",
+        "tests/release/run {tests}",
+        "manual-test",
+        f"tools/manual/* {RELEASE}",
+        scans="*.md docs/*",
+        default="web_manual",
         **suite("tests/release", has_pauses=False),
     ),
     Stage(
@@ -510,7 +519,7 @@ STAGES = [
         "release",
         "make release-test TESTS='{tests}'",
         "screen release-test",
-        f"{SRC} {INSTALLED} {RELEASE} image/* tests/image/* tests/screen/readme.py",
+        f"{SRC} {INSTALLED} {RELEASE} tools/manual/* image/* tests/image/* tests/screen/readme.py",
         long=True,
         default="contents bare_debian",
         **suite("tests/release", has_pauses=False),

@@ -2,9 +2,13 @@
 
 RELEASE_TEST := build/release/test
 
-.PHONY: release release-test test-release-files
+.PHONY: manual release release-test test-release-files
 
-release: ## build: build and sign the images, all packages and a source archive, in build/release; needs root [IMAGE_KEY=PATH]
+manual: ## build: render the manual as web pages and a ZIP file, in build/manual (installs Sphinx first)
+	$(Q)tools/deps manual
+	$(Q)tools/manual/build build/manual
+
+release: ## build: build and sign the images, all packages, the manual and a source archive, in build/release; needs root [IMAGE_KEY=PATH]
 	$(if $(HAS_PLATFORM),$(error a release has all platforms; for one set of packages, run make deb with DEBIAN and ARCH))
 	$(Q)tools/deps release
 	$(Q)tools/release/build build/release '$(IMAGE_LEVEL)' '$(IMAGE_KEY)'
