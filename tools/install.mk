@@ -39,6 +39,7 @@ install-agent-programs: agent-programs
 	$(Q)install -D -t '$(DESTDIR)$(BINDIR)' $(BUILD)/yoke
 	$(Q)install -D -t '$(DESTDIR)$(LIBEXECDIR)' $(AGENT_PROGRAMS)
 	$(Q)install -D -t '$(DESTDIR)$(SHAREDIR)/switchers' examples/switchers/*
+	$(Q)install -D -t '$(DESTDIR)$(SHAREDIR)/recipes' examples/recipes/*
 	$(Q)install -D -m 644 -t '$(DESTDIR)$(SHAREDIR)/examples' examples/*.json examples/*.yml
 
 install-programs: programs install-agent-programs
@@ -150,6 +151,7 @@ uninstall: ## build: remove what the install targets put in PREFIX; keeps config
 	    $(call installed,$(LIBEXECDIR),yoke-player.so yoke-encoder yoke-gateway yoke-preview yoke-web) \
 	    $(call installed,$(SHAREDIR),$(DROP_INS:systemd/%=%) $(wildcard examples/*.json examples/*.yml)) \
 	    $(call installed,$(SHAREDIR)/switchers,$(call file_names,examples/switchers/*)) \
+	    $(call installed,$(SHAREDIR)/recipes,$(call file_names,examples/recipes/*)) \
 	    $(call installed,$(UNITDIR),$(call file_names,systemd/yoke-*) $(BOX_DROP_INS)) \
 	    $(call installed,$(SYSUSERSDIR),$(subst sysusers,yoke,$(call file_names,systemd/sysusers*))) \
 	    $(call installed,$(TMPFILESDIR),yoke.conf) \
