@@ -15,6 +15,7 @@ from lab import Lab
 from one_box import ADDRESS, CODE
 from pc import LIMIT_S, Pc
 from updates import Updater
+from uploads import PIECE_BYTES, Json
 
 
 class Client(api.Client):
@@ -65,3 +66,15 @@ class FirstBox(Owner):
             "announces the source", lambda: any(source["id"] == node for source in self.state()["sources"]), pause_s=3
         )
         return node
+
+    def place_most(self, data: bytes) -> None:
+        """Through three emulated ends of TLS, the whole file would take 20 minutes. The upload resumes for its
+        last piece."""
+        file, most = self.box.begin(data)["id"], self.lab.dir / "most"
+        self.box.put(file, 0, data[:PIECE_BYTES])
+        most.write_bytes(data[PIECE_BYTES:-PIECE_BYTES])
+        self.pc.send(self.laptop, ADDRESS, most, f"tee -a /var/lib/yoke-media/@update/.{file}-*.part >/dev/null")
+
+    def restart(self, state: str) -> Json:
+        self.pc.follow_restart()
+        return self.pc.wait(f"is {state}", lambda: self.box.image(state), pause_s=10)

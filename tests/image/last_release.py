@@ -11,7 +11,7 @@ from next_update import NextUpdate
 from one_box import ADDRESS
 from pc import IMAGE, LIMIT_S
 from tv import Picture, make_magenta
-from uploads import PIECE_BYTES, Json
+from uploads import Json
 
 RELEASE, RELEASE_IMAGE = history.LAST, IMAGE.with_name(f"release-{history.COMMITS[history.LAST]}.img")
 STAFF = {"name": "sam", "password": "another long secret"}
@@ -86,18 +86,6 @@ class Site(FirstBox):
         self.place_most(data)
         self.box.update(data)
         return self.restart(state)
-
-    def place_most(self, data: bytes) -> None:
-        """Through three emulated ends of TLS, the whole file would take 20 minutes. The upload resumes for its
-        last piece."""
-        file, most = self.box.begin(data)["id"], self.lab.dir / "most"
-        self.box.put(file, 0, data[:PIECE_BYTES])
-        most.write_bytes(data[PIECE_BYTES:-PIECE_BYTES])
-        self.pc.send(self.laptop, ADDRESS, most, f"tee -a /var/lib/yoke-media/@update/.{file}-*.part >/dev/null")
-
-    def restart(self, state: str) -> Json:
-        self.pc.follow_restart()
-        return self.pc.wait(f"is {state}", lambda: self.box.image(state), pause_s=10)
 
 
 def set_up(site: Site) -> None:

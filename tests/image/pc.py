@@ -85,23 +85,12 @@ class Pc:
         text = f"{settings}ssh_key = {self.key.with_suffix('.key.pub').read_text()}"
         command(["mcopy", "-o", "-i", f"{self.disk}@@1M", "-", "::yoke.txt"], input=text)
 
-    def _ssh_to(self, address: str) -> list[object]:
-        return [
-            "ssh",
-            "-F",
-            "none",
-            "-i",
-            self.key,
-            "-o",
-            "BatchMode=yes",
-            "-o",
-            "IdentitiesOnly=yes",
-            "-o",
-            "StrictHostKeyChecking=no",
-            "-o",
-            "UserKnownHostsFile=/dev/null",
-            f"root@{address}",
-        ]
+    def ssh_options(self) -> list[str]:
+        settings = ("BatchMode=yes", "IdentitiesOnly=yes", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null")
+        return ["-F", "none", "-i", str(self.key), *(f"-o{setting}" for setting in settings)]
+
+    def _ssh_to(self, address: str) -> list[str]:
+        return ["ssh", *self.ssh_options(), f"root@{address}"]
 
     def ssh(self, desk: Host, address: str, script: str) -> str:
         return desk.run([*self._ssh_to(address), script]).strip()
