@@ -42,7 +42,7 @@ def test_the_unpacked_archive_works_from_a_disk(lab: Lab) -> None:
     site = (lab.dir / f"My Downloads/{NAME}-manual").as_uri()
     with Browser(lab, lab.host("laptop")) as browser:
         browser.open(f"{site}/index.html")
-        browser.wait("the index", lambda: browser.run("return document.title").startswith("Manual"))
+        browser.wait("the index", lambda: browser.texts("h1") == ["Manual"])
         check_sidebar(browser)
 
         browser.open(f"{site}/search.html?q=no+sound")
