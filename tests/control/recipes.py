@@ -54,7 +54,7 @@ class Bar:
             manual.blocks(PAGE)[0]
             .replace("10.0.9.5", "127.0.0.1")
             .replace("...", api.token(self.control, "script", "staff", ["Bar"]))
-            .replace("authority.crt", shlex.quote(str(certificate)))
+            .replace("/etc/yoke-control/authority.crt", shlex.quote(str(certificate)))
         )
         (lab.dir / "sitecustomize.py").write_text(WAIT_FOR_A_LINE)
 
@@ -120,6 +120,16 @@ def test_a_ring_takes_back_only_its_own_switch(lab: Lab) -> None:
     bar.expect("door", "door")
 
 
+def test_two_doorbells_share_the_screens(lab: Lab) -> None:
+    bar = Bar(lab)
+    bar.control.call("PUT", "/salvos/Back%20door", {"lines": [{"screen": "left", "source": "yard"}]})
+    front, back = bar.ring(), bar.start(RING, "Door", "'Back door'").until_it_waits()
+    front.go_on().ends()
+    bar.expect("yard", "door")
+    back.go_on().ends()
+    bar.expect("sat", "sat")
+
+
 def test_the_next_ring_makes_up_for_a_killed_script_or_a_stopped_server(lab: Lab) -> None:
     bar = Bar(lab)
     bar.ring().process.kill()
@@ -145,7 +155,7 @@ def test_sources_change_until_somebody_else_switches(lab: Lab) -> None:
         tour.go_on()
     tour.until_it_waits()
     bar.control.switch(["left"], "yard")  # to hold the current source
-    tour.go_on().ends(words="waits 20 s")
+    tour.go_on().ends(words="somebody else has switched")
     bar.expect("yard", "yard")
 
     tour = bar.start(IN_TURN).until_it_waits()
@@ -169,7 +179,9 @@ def test_a_mistake_is_explained_and_switches_nothing(lab: Lab) -> None:
         (IN_TURN, "20", "0", "SCREEN SECONDS"),
     ):
         bar.start(heading, old, new).ends(1, words)
-    bar.exports += "TOKEN=wrong\n"
-    for heading in (RING, IN_TURN):
-        bar.start(heading).ends(1, "token")
+    exports = bar.exports
+    for change, words in (("TOKEN=wrong", "token"), ("API=127.0.0.1", "check API"), ("SSL_CERT_FILE=gone", "SSL_CERT")):
+        bar.exports = f"{exports}{change}\n"
+        for heading in (RING, IN_TURN):
+            bar.start(heading).ends(1, words)
     bar.expect("sat", "sat")
