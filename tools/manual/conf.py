@@ -15,6 +15,11 @@ myst_enable_extensions = ["tasklist", "html_image"]
 html_theme = "furo"
 html_static_path = ["static"]
 html_css_files = ["manual.css"]
+# Debian's build of the theme does not follow the system's dark mode by itself.
+DARK_MODE = """addEventListener("DOMContentLoaded", () => {
+  if (matchMedia("(prefers-color-scheme: dark)").matches) document.body.dataset.theme = "dark";
+})"""
+html_js_files = [("", {"body": DARK_MODE})]
 html_use_index = False
 html_copy_source = False
 html_show_copyright = False
