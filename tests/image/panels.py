@@ -41,6 +41,7 @@ def open_panels(site: FirstBox) -> set[str]:
 
 def expect_panels(site: FirstBox) -> None:
     site.pc.wait("opens both ports", lambda: len(open_panels(site)) == 2, pause_s=10)
+    site.pc.wait("has numbered its screen", lambda: site.state()["screens"][0]["number"], pause_s=10)
     equal(Line(site.laptop, ADDRESS, timeout=LIMIT_S).ask("STATUS 1"), "STATUS 1 0", "the line protocol's answer")
     blocks = Hub(site.laptop, ADDRESS, timeout=LIMIT_S).until("END PRELUDE:")
     true("OUTPUT LABELS:\n0 Bar" in blocks, f"the Videohub's labels: {blocks}")
