@@ -17,6 +17,7 @@ from pc import IMAGE, LIMIT_S
 from tv import Picture
 
 PANELS = ("docs/control/panels.md", "Enable the protocols")
+COPY = ("docs/control/setup.md", "Edit control.json on a first box")
 EXAMPLE_ADDRESS = "10.0.9.5"
 
 
@@ -29,7 +30,7 @@ def copy_the_file(site: FirstBox) -> None:
     (folder / "control.json").write_text(json.dumps(members, indent=2), encoding="utf-8-sig", newline="\r\n")
     options = shlex.join(site.pc.ssh_options())
     functions = "".join(f'{name}() {{ {shutil.which(name)} {options} "$@"; }}\n' for name in ("ssh", "scp"))
-    commands = manual.blocks("docs/control/setup.md", "Edit it on a first box")[0].replace(EXAMPLE_ADDRESS, ADDRESS)
+    commands = manual.blocks(*COPY)[0].replace(EXAMPLE_ADDRESS, ADDRESS)
     done = site.laptop.call(["env", "-C", folder, "sh", "-ec", functions + commands], timeout=LIMIT_S)
     equal(done.returncode, 0, f"the exit status of {commands}: {done.stderr}")
 
