@@ -28,7 +28,7 @@ def modes_are_right(made):
     for path in made.rglob("*"):
         mode = path.stat().st_mode & 0o7777
         program = path.parent.name in ("bin", "yoke") and path.name.startswith("yoke") and not path.suffix
-        wanted = 0o755 if path.is_dir() or program or path.parent.name == "switchers" else 0o644
+        wanted = 0o755 if path.is_dir() or program or path.parent.name in ("switchers", "recipes") else 0o644
         case.equal(oct(mode), oct(wanted), str(path))
 
 
