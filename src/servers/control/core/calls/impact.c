@@ -121,19 +121,6 @@ static json_t *rehearse(struct yk_rehearsal *rehearsal, json_t *who, const json_
 
 /* ---- the differences */
 
-void yk_rehearsal_add(struct yk_rehearsal *rehearsal, const char *type, const char *name,
-                      struct yk_loss loss)
-{
-    if (name == NULL) {
-        rehearsal->hidden++;
-        return;
-    }
-    json_array_append_new(rehearsal->dependents,
-                          json_pack("{s:s, s:s, s:i, s:i, s:i}", "type", type, "name", name, "lost",
-                                    (int)loss.lost, "total", (int)loss.total, "partly",
-                                    (int)loss.partly));
-}
-
 static size_t count_gaps(const struct yk_control *control, const json_t *wall)
 {
     size_t gaps = 0;

@@ -21,7 +21,7 @@ struct yk_loss {
     bool needs_admin; /* a screen gets a setting that only an admin can make */
 };
 
-/* impact.c: lists a dependent. `name` is NULL for what the account does not see. */
+/* Lists a dependent. `name` is NULL for what the account does not see. */
 void yk_rehearsal_add(struct yk_rehearsal *rehearsal, const char *type, const char *name,
                       struct yk_loss loss);
 /* impact_presets.c: lists the schedules and presets that lose something. */
