@@ -258,12 +258,10 @@ STAGES = [
     ),
     Stage(
         "manual",
-        "tests/release/run {tests}",
+        "tests/release/run web_manual",
         "manual-test",
         f"tools/manual/* {RELEASE}",
         scans="*.md docs/*",
-        default="web_manual",
-        **suite("tests/release", has_pauses=False),
     ),
     Stage(
         "gateway-basics",
