@@ -147,7 +147,7 @@ struct yk_driver_ops {
 
     /* For a producer's driver that makes its media itself: returns the longest media that it can
      * announce. The member or its result is NULL if the configured media are announced. */
-    const char *(*longest_media)(void *self);
+    const char *(*longest_media)(void *self, bool has_key);
 
     /* True when the configuration cannot work without a site key. NULL: it never needs one. */
     bool (*needs_key)(void *self);

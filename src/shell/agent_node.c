@@ -10,7 +10,7 @@ void yk_agent_node_options(struct yk_node_options *options, const struct yk_conf
                            const struct yk_auth *auth)
 {
     bool makes_media = config->driver->longest_media != NULL &&
-                       config->driver->longest_media(config->driver_self) != NULL;
+                       config->driver->longest_media(config->driver_self, auth->key.set) != NULL;
 
     *options = (struct yk_node_options){
         .id = config->id,

@@ -5,7 +5,9 @@
 #include <unistd.h>
 
 #include "base/owner.h"
+#include "core/wire/stream_address.h"
 #include "drivers/identity_file.h"
+#include "media/encryption.h"
 #include "shell/agent.h"
 
 #define DEVICE_PORT_DEFAULT 80
@@ -16,7 +18,7 @@ bool yk_node_check_fit(const struct yk_config *config, const struct yk_auth *aut
 {
     const char *longest = config->driver->longest_media == NULL
                               ? NULL
-                              : config->driver->longest_media(config->driver_self);
+                              : config->driver->longest_media(config->driver_self, auth->key.set);
     struct yk_node_options options;
     size_t over;
 
@@ -34,8 +36,8 @@ bool yk_node_check_fit(const struct yk_config *config, const struct yk_auth *aut
     }
     return yk_node_fits(&options, &over) ||
            yk_refuse(why, YK_EXIT_CONFIG,
-                     "%s: media: exceeds the frame size by %zu bytes; shorten media or node.name",
-                     path, over);
+                     "%s: media: exceeds the frame size by %zu bytes; shorten media or node.name%s",
+                     path, over, yk_media_is_sealed(options.media) ? YK_OR_OMIT_SEAL : "");
 }
 
 /* A relative state may exist in a working directory that is unknown here, and commissioning would

@@ -130,3 +130,11 @@ bool yk_media_is_sealed(struct yk_slice media)
     return yk_json_index_object(&json, media, YK_DEPTH_MAX).size > 0 &&
            yk_json_member(&json, 0, "seal") != 0;
 }
+
+bool yk_media_admits_browsers(struct yk_slice media)
+{
+    struct yk_json json;
+
+    return yk_json_index_object(&json, media, YK_DEPTH_MAX).size > 0 &&
+           json.tokens[yk_json_member(&json, 0, "browsers")].type == YK_JSON_TRUE;
+}

@@ -38,3 +38,5 @@ bool yk_stream_senders_equal(struct yk_slice a, struct yk_slice b);
 uint8_t yk_media_ttl(struct yk_slice media);
 /* True if media (canonical JSON) have the member "seal", valid or not: the stream is encrypted. */
 bool yk_media_is_sealed(struct yk_slice media);
+/* For sealed media: true if a browser screen may show the stream, which reaches it decrypted. */
+bool yk_media_admits_browsers(struct yk_slice media);

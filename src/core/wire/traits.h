@@ -14,7 +14,7 @@ enum yk_format {
     YK_FORMAT_CHANNEL = 1 << 0, /* a Just Add Power channel */
     YK_FORMAT_STREAM = 1 << 1,  /* an MPEG transport stream */
     YK_FORMAT_SEALED = 1 << 2,  /* an encrypted one */
-    YK_FORMAT_BROWSER = 1 << 3 /* beside STREAM, and never of a source: only what a browser plays */
+    YK_FORMAT_BROWSER = 1 << 3  /* a browser screen, or beside SEALED a source that admits one */
 };
 typedef uint8_t yk_formats;
 

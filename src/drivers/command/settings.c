@@ -6,6 +6,7 @@
 #include "base/command_member.h"
 #include "base/members.h"
 #include "core/wire/stream_address.h"
+#include "media/encryption.h"
 
 #define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._:-"
 #define TEXT_MAX 1024 /* a longer name is not even shown */
@@ -133,11 +134,12 @@ static bool read_stream(struct yk_switcher_media *media, struct yk_slice json, c
     struct yk_stream_address address;
     const uint8_t *ip = address.group;
 
-    if (yk_stream_address_read(&address, json, control_group) != YK_MEDIA_STREAM ||
-        yk_media_is_sealed(json)) {
+    if (yk_stream_address_read(&address, json, control_group) != YK_MEDIA_STREAM) {
         return yk_refuse(why, YK_EXIT_CONFIG,
-                         "the source is neither an input of a switcher nor an unencrypted "
-                         "multicast stream");
+                         "the source is neither an input of a switcher nor a multicast stream");
+    }
+    if (yk_media_is_sealed(json)) {
+        return yk_refuse(why, YK_EXIT_CONFIG, YK_NOT_FOR_OTHER_PLAYERS);
     }
     if (json_object_get(object, "program") != NULL || json_object_get(object, "sender") != NULL) {
         return yk_refuse(why, YK_EXIT_CONFIG,

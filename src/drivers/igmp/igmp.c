@@ -59,26 +59,25 @@ static bool check_media(void *context, struct yk_slice media, struct yk_refusal 
     struct yk_igmp *self = context;
 
     if (yk_media_is_sealed(media)) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media.seal: only the agent sets it; remove it, and use driver.encrypt");
+        return yk_refuse(why, YK_EXIT_CONFIG, "media.seal: only the agent sets it; remove it");
     }
     return yk_igmp_media_read(&self->media, media, self->control_group, why) &&
-           (!self->settings.encoder.is_encrypted ||
-            yk_igmp_sealing_init(&self->sealing, media, why));
+           (self->settings.encryption == YK_ENCRYPTION_NONE ||
+            yk_igmp_sealing_init(self, media, why));
 }
 
 static bool needs_key(void *context)
 {
     const struct yk_igmp *self = context;
 
-    return self->settings.encoder.is_encrypted;
+    return self->settings.encryption == YK_ENCRYPTION_PLAYERS;
 }
 
-static const char *longest_media(void *context)
+static const char *longest_media(void *context, bool has_key)
 {
     const struct yk_igmp *self = context;
 
-    return self->settings.encoder.is_encrypted ? self->sealing.media : NULL;
+    return yk_encryption_applies(self->settings.encryption, has_key) ? self->sealing.media : NULL;
 }
 
 static void picture_damaged(void *context)
@@ -127,7 +126,7 @@ static void source_changed(struct yk_igmp *self)
 /* Sets `failure` and `fault` if the media cannot be used. */
 static bool read_media(struct yk_igmp *self, struct yk_igmp_media *media, struct yk_slice json)
 {
-    if (self->settings.encoder.is_encrypted) {
+    if (self->settings.encryption != YK_ENCRYPTION_NONE) {
         *media = self->media; /* the node has only what this driver announces */
         return true;
     }

@@ -138,7 +138,7 @@ static bool start_process(struct yk_igmp *self, const char *const argv[])
     }
     if (self->encoder != NULL) {
         char packet[YK_SOURCE_PACKET_MAX];
-        bool is_encrypted = self->settings.encoder.is_encrypted;
+        bool is_encrypted = yk_igmp_sealing_applies(self);
         struct yk_sealer sealer =
             is_encrypted ? yk_igmp_sealing_next_run(self) : (struct yk_sealer){0};
         const char *url = self->settings.encoder.kind->type == YK_SOURCE_PAGE
@@ -189,7 +189,7 @@ static bool ensure_process(struct yk_igmp *self)
     snprintf(program, sizeof program, "%u", self->media.program);
     snprintf(port, sizeof port, "%u", self->media.port);
     snprintf(ttl, sizeof ttl, "%u", self->media.ttl);
-    argv = yk_igmp_settings_argv(&self->settings, values);
+    argv = yk_igmp_settings_argv(&self->settings, values, yk_igmp_sealing_applies(self));
     if (argv == NULL) {
         return yk_refuse(&self->failure, YK_EXIT_INTERNAL, "stream process: out of memory");
     }
@@ -208,7 +208,7 @@ void yk_igmp_converge(struct yk_igmp *self)
     bool has_network;
 
     if (yk_igmp_sealing_is_due(self)) {
-        end_process(self); /* it has the old key */
+        end_process(self); /* it has the old key, or none */
         if (!yk_igmp_sealing_renew(self)) {
             self->fault = YK_FAULT_PROCESS_FAILED;
             yk_igmp_report_state(self);

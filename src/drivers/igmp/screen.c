@@ -66,7 +66,6 @@ static void send_order(struct yk_igmp_screen *screen)
                                         .generation = screen->generation,
                                         .selection = stream->selection};
 
-    assert(!screen->is_browser || !request.selection.key.is_set);
     if (stream == &screen->source) {
         request.selection.tile = screen->tile;
         request.selection.bezel = screen->bezel;

@@ -10,40 +10,64 @@ static const struct yk_auth *auth_of(const struct yk_igmp *self)
     return self->env.credentials(self->env.host).auth;
 }
 
-static bool set_media(struct yk_igmp_sealing *sealing, struct yk_slice media, const char *seal,
-                      struct yk_refusal *why)
+/* A member "browsers" of the user's own must not admit them. */
+static json_t *sealed_media(const struct yk_igmp *self, const char *seal)
 {
-    json_t *object = json_loadb((const char *)media.data, media.size, JSON_ALLOW_NUL, NULL);
+    json_t *object = json_loads(self->sealing.plain, JSON_ALLOW_NUL, NULL);
+    json_t *browsers = self->settings.encryption == YK_ENCRYPTION_SITE ? json_true() : NULL;
+
+    json_object_del(object, "browsers");
+    if (json_object_update_new(object,
+                               json_pack("{s:s, s:o*}", "seal", seal, "browsers", browsers)) != 0) {
+        json_decref(object);
+        return NULL;
+    }
+    return object;
+}
+
+static bool set_media(struct yk_igmp *self, const char *seal, struct yk_refusal *why)
+{
+    struct yk_igmp_sealing *sealing = &self->sealing;
+    json_t *object = sealed_media(self, seal);
     uint8_t text[YK_FRAME_MAX], canonical[YK_FRAME_MAX];
     struct yk_json index;
-    size_t size = json_object_set_new(object, "seal", json_string(seal)) == 0
-                      ? json_dumpb(object, (char *)text, sizeof text, JSON_COMPACT)
-                      : 0;
+    size_t size = json_dumpb(object, (char *)text, sizeof text, JSON_COMPACT);
 
     json_decref(object);
     size = size <= sizeof text && yk_json_index(&index, (struct yk_slice){text, size})
                ? yk_json_canonicalise(&index, canonical, sizeof canonical)
                : 0;
     if (size == 0) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "media: no room for the seal of driver.encrypt; shorten it");
+        return yk_refuse(
+            why, YK_EXIT_CONFIG,
+            "media: no room for the seal of the encryption; shorten it" YK_OR_OMIT_SEAL);
     }
     memcpy(sealing->media, canonical, size);
     sealing->media[size] = '\0';
     return true;
 }
 
-bool yk_igmp_sealing_init(struct yk_igmp_sealing *sealing, struct yk_slice media,
-                          struct yk_refusal *why)
+bool yk_igmp_sealing_init(struct yk_igmp *self, struct yk_slice media, struct yk_refusal *why)
 {
-    return set_media(sealing, media, YK_SEAL_FORM, why);
+    assert(media.size < sizeof self->sealing.plain);
+    memcpy(self->sealing.plain, media.data, media.size);
+    self->sealing.plain[media.size] = '\0';
+    return set_media(self, YK_SEAL_FORM, why);
+}
+
+bool yk_igmp_sealing_applies(const struct yk_igmp *self)
+{
+    return self->settings.has_encoder &&
+           yk_encryption_applies(self->settings.encryption, auth_of(self)->key.set);
 }
 
 bool yk_igmp_sealing_is_due(const struct yk_igmp *self)
 {
-    return self->settings.encoder.is_encrypted &&
-           (!self->media.key.is_set || self->sealing.runs == YK_RUNS_MAX ||
-            !yk_seal_is_of(self->media.seal, &auth_of(self)->key));
+    if (!yk_igmp_sealing_applies(self)) {
+        return self->settings.has_encoder && self->media.seal[0] != '\0';
+    }
+    return !self->media.key.is_set || self->sealing.runs == YK_RUNS_MAX ||
+           !yk_seal_is_of(self->media.seal, &auth_of(self)->key);
 }
 
 bool yk_igmp_sealing_renew(struct yk_igmp *self)
@@ -52,8 +76,13 @@ bool yk_igmp_sealing_renew(struct yk_igmp *self)
     struct yk_igmp_media *media = &self->media;
 
     explicit_bzero(&media->key, sizeof media->key);
+    if (!yk_igmp_sealing_applies(self)) {
+        media->seal[0] = '\0';
+        self->env.announce(self->env.host, sealing->plain);
+        return true;
+    }
     if (!yk_seal_draw(media->seal, &auth_of(self)->key, &self->failure) ||
-        !set_media(sealing, yk_slice_of(sealing->media), media->seal, &self->failure) ||
+        !set_media(self, media->seal, &self->failure) ||
         !yk_seal_derive(&media->key, media->seal, auth_of(self), &self->failure)) {
         return false;
     }
@@ -79,15 +108,11 @@ bool yk_igmp_sealing_unlock(const struct yk_igmp *self, struct yk_igmp_media *me
     if (media->seal[0] == '\0') {
         return true;
     }
-    if (self->settings.is_browser) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "a browser screen cannot show an encrypted source; switch to another "
-                         "source, or turn off its encryption");
+    if (self->settings.is_browser && !media->admits_browsers) {
+        return yk_refuse(why, YK_EXIT_CONFIG, YK_NOT_FOR_BROWSERS);
     }
     if (self->screen == NULL) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "the source is encrypted, and only yoke's player can decrypt it; use "
-                         "\"player\": \"screen\", or turn off the source's encryption");
+        return yk_refuse(why, YK_EXIT_CONFIG, YK_NOT_FOR_OTHER_PLAYERS);
     }
     return yk_seal_derive(&media->key, media->seal, auth_of(self), why);
 }

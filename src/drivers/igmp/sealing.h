@@ -7,16 +7,19 @@
 struct yk_igmp;
 
 struct yk_igmp_sealing {
-    char media[YK_FRAME_MAX + 1]; /* to announce: the configured ones and the seal */
+    char plain[YK_FRAME_MAX + 1]; /* the configured media */
+    char media[YK_FRAME_MAX + 1]; /* to announce: the same with the seal */
     uint32_t runs;                /* encoder processes that were given the current key */
 };
 
-/* Prepares an encrypted source from its valid configured media. */
-bool yk_igmp_sealing_init(struct yk_igmp_sealing *sealing, struct yk_slice media,
-                          struct yk_refusal *why);
-/* True if an encrypted source needs a new seal: at its start, with a new site key, or without nonces. */
+/* Prepares a source that may be encrypted from its valid configured media. */
+bool yk_igmp_sealing_init(struct yk_igmp *self, struct yk_slice media, struct yk_refusal *why);
+/* True for a source that is encrypted with the site key that is now in force. */
+bool yk_igmp_sealing_applies(const struct yk_igmp *self);
+/* True if a source needs a new seal: at its start, with a new site key, or without nonces. Also true
+ * if it must lose its seal, because a reload has opened the site. */
 bool yk_igmp_sealing_is_due(const struct yk_igmp *self);
-/* Discards the key, and announces a new seal. False and `self->failure` if there is none. */
+/* Discards the key, and announces the new media. False and `self->failure` if a seal cannot be made. */
 bool yk_igmp_sealing_renew(struct yk_igmp *self);
 /* For a process that is about to start. Never returns a key with the same counters twice. */
 struct yk_sealer yk_igmp_sealing_next_run(struct yk_igmp *self);

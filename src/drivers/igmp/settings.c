@@ -131,9 +131,6 @@ static void append_options(json_t *command, const struct yk_encoder_settings *en
     if (encoder->kind->type == YK_SOURCE_SHARE) {
         json_array_append_new(command, json_string(YK_ENCODER_NODE "{id}"));
     }
-    if (encoder->is_encrypted) {
-        json_array_append_new(command, json_string(YK_ENCODER_KEY_ON_INPUT));
-    }
     for (const struct yk_encoder_member *at = yk_encoder_members; at->name != NULL; at++) {
         if (yk_encoder_member_write(option, encoder, at, YK_AS_ARGUMENT)) {
             json_array_append_new(command, json_string(option));
@@ -161,8 +158,10 @@ static bool make_command(struct yk_igmp_settings *settings, struct yk_refusal *w
     json_array_append_new(command, json_string("ttl={ttl}"));
     if (uses_cache(encoder)) {
         json_array_append_new(command, json_sprintf("cache_mb=%d", encoder->cache_mb));
-        json_array_append_new(command, json_string(YK_ENCODER_CACHE)); /* must be the last */
+        json_array_append_new(command, json_string(YK_ENCODER_CACHE));
     }
+    /* yk_igmp_settings_argv relies on the places of these two. */
+    json_array_append_new(command, json_string(YK_ENCODER_KEY_ON_INPUT));
     settings->has_encoder = yk_command_parse(&settings->command, command, JSON_PATH ".source", why);
     json_decref(command);
     return settings->has_encoder;
@@ -179,6 +178,7 @@ static bool parse_source(struct yk_igmp_settings *settings, const json_t *config
             why, YK_EXIT_CONFIG,
             "driver.source: cannot be combined with driver.command; remove one of them");
     }
+    settings->encryption = yk_encryption_of(config);
     return settings->encoder.kind == NULL || make_command(settings, why);
 }
 
@@ -217,15 +217,21 @@ const char *yk_igmp_settings_url(const struct yk_igmp_settings *settings)
 }
 
 const char **yk_igmp_settings_argv(const struct yk_igmp_settings *settings,
-                                   const char *const values[YK_PLACEHOLDER_END])
+                                   const char *const values[YK_PLACEHOLDER_END], bool is_encrypted)
 {
     const char **argv = yk_command_expand(&settings->command, values);
 
-    if (argv != NULL && settings->has_encoder && yk_igmp_settings_url(settings) == NULL) {
+    if (argv == NULL || !settings->has_encoder) {
+        return argv;
+    }
+    if (yk_igmp_settings_url(settings) == NULL) {
         argv[1] = settings->encoder.source; /* braces in a file name are not placeholders */
     }
-    if (argv != NULL && uses_cache(&settings->encoder)) {
-        argv[settings->command.count - 1] = settings->cache_option;
+    if (uses_cache(&settings->encoder)) {
+        argv[settings->command.count - 2] = settings->cache_option;
+    }
+    if (!is_encrypted) {
+        argv[settings->command.count - 1] = NULL;
     }
     return argv;
 }

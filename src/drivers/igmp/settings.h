@@ -8,6 +8,7 @@
 #include "drivers/igmp/command.h"
 #include "media/browser_link.h"
 #include "media/encoder_settings.h"
+#include "media/encryption.h"
 
 struct yk_igmp_settings {
     char interface[IF_NAMESIZE];        /* a name or an IPv4 address; "": the kernel chooses */
@@ -18,6 +19,7 @@ struct yk_igmp_settings {
     unsigned blank_after;               /* likewise; minutes, 0: never */
     bool has_encoder;                   /* `command` is yoke-encoder */
     struct yk_encoder_settings encoder; /* as configured: no addresses, no defaults */
+    enum yk_encryption encryption;
     char cache_option[PATH_MAX]; /* YK_ENCODER_CACHE and the path of the node's cache folder */
 };
 
@@ -34,5 +36,5 @@ const char *yk_igmp_settings_make_cache(const struct yk_igmp_settings *settings,
 const char *yk_igmp_settings_url(const struct yk_igmp_settings *settings);
 /* The stream process's arguments, as yk_command_expand returns them. They never include that URL. */
 const char **yk_igmp_settings_argv(const struct yk_igmp_settings *settings,
-                                   const char *const values[YK_PLACEHOLDER_END]);
+                                   const char *const values[YK_PLACEHOLDER_END], bool is_encrypted);
 void yk_igmp_settings_fini(struct yk_igmp_settings *settings);

@@ -377,10 +377,11 @@ static bool check_media(void *context, struct yk_slice media, struct yk_refusal 
            yk_refuse(why, YK_EXIT_CONFIG, "media: the input driver generates it; remove \"media\"");
 }
 
-static const char *longest_media(void *context)
+static const char *longest_media(void *context, bool has_key)
 {
     struct desk *self = context;
 
+    (void)has_key;
     return write_media(self->longest_media, &self->settings, "255.255.255.255");
 }
 

@@ -197,6 +197,12 @@ static bool parse_word_argument(struct yk_options *options, const struct yk_verb
     return true;
 }
 
+static bool refuse_both(const char *one, const char *other, struct yk_refusal *why)
+{
+    return yk_refuse(why, YK_EXIT_USAGE, "%s cannot be combined with %s; use one of them", one,
+                     other);
+}
+
 static bool check_whole(const struct yk_options *options, const struct yk_verb *verb,
                         struct yk_refusal *why)
 {
@@ -215,8 +221,13 @@ static bool check_whole(const struct yk_options *options, const struct yk_verb *
             options->network_option);
     }
     if (options->known && options->blind) {
-        return yk_refuse(why, YK_EXIT_USAGE,
-                         "--known cannot be combined with --blind; use one of them");
+        return refuse_both("--known", "--blind", why);
+    }
+    if (options->plain && options->encrypt) {
+        return refuse_both("--plain", "--encrypt", why);
+    }
+    if (options->low_delay && options->no_low_delay) {
+        return refuse_both("--low-delay", "--no-low-delay", why);
     }
     if (missing > 0) {
         return yk_refuse(

@@ -136,7 +136,7 @@ struct yk_options {
     const char *csv, *room, *sockets, *reset, *computers, *hotkey, *switching, *audio_channel;
     const char *zoom, *allow, *time_zone;
     const char *system, *output, *command, *park_input;
-    bool show_as_is, low_delay, streams;
+    bool show_as_is, low_delay, no_low_delay, streams, plain;
     const char *first_channel, *tuner, *link_sha256;
     bool no_service, test_power, video_wall, analog_volume, preview, encrypt, browser, renew_link;
 

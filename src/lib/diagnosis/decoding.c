@@ -2,6 +2,7 @@
 
 #include "core/wire/json.h"
 #include "core/wire/stream_address.h"
+#include "media/encryption.h"
 
 yk_formats yk_formats_of(const struct yk_peer *source)
 {
@@ -13,15 +14,21 @@ yk_formats yk_formats_of(const struct yk_peer *source)
         return 0;
     }
     if (yk_media_is_sealed(yk_peer_text(source).media)) {
-        return YK_FORMAT_SEALED;
+        return YK_FORMAT_SEALED |
+               (yk_media_admits_browsers(yk_peer_text(source).media) ? YK_FORMAT_BROWSER : 0);
     }
     return (yk_json_member(&json, 0, "channel") != 0 ? YK_FORMAT_CHANNEL : 0) |
            (yk_json_member(&json, 0, "port") != 0 ? YK_FORMAT_STREAM : 0);
 }
 
+static bool is_sealed(yk_formats source)
+{
+    return (source & YK_FORMAT_SEALED) != 0;
+}
+
 bool yk_formats_fit(yk_formats decodes, yk_formats source)
 {
-    return (decodes == 0 && source != YK_FORMAT_SEALED) || source == 0 || (decodes & source) != 0;
+    return (decodes == 0 && !is_sealed(source)) || source == 0 || (decodes & source) != 0;
 }
 
 bool yk_can_decode(const struct yk_peer *screen, const struct yk_peer *source)
@@ -36,8 +43,10 @@ bool yk_is_browser(const struct yk_peer *screen)
 
 bool yk_lacks_decryption(const struct yk_peer *screen, const struct yk_peer *source)
 {
-    return (screen->traits.decodes & (YK_FORMAT_SEALED | YK_FORMAT_CHANNEL)) == 0 &&
-           screen->kind == YK_KIND_HDMI && yk_formats_of(source) == YK_FORMAT_SEALED;
+    yk_formats decodes = screen->traits.decodes, formats = yk_formats_of(source);
+
+    return screen->kind == YK_KIND_HDMI && (decodes & YK_FORMAT_CHANNEL) == 0 &&
+           is_sealed(formats) && !yk_formats_fit(decodes, formats);
 }
 
 static const char *format_refusal(yk_formats decodes, yk_formats source)
@@ -45,11 +54,11 @@ static const char *format_refusal(yk_formats decodes, yk_formats source)
     if (yk_formats_fit(decodes, source)) {
         return NULL;
     }
-    if (source == YK_FORMAT_SEALED && (decodes & YK_FORMAT_BROWSER) != 0) {
-        return "a browser screen cannot show an encrypted source";
+    if (is_sealed(source) && (decodes & YK_FORMAT_BROWSER) != 0) {
+        return YK_NOT_FOR_BROWSERS;
     }
-    if (source == YK_FORMAT_SEALED && decodes != YK_FORMAT_CHANNEL) {
-        return "the source is encrypted, so the screen needs yoke's own player, 0.3.0 or later";
+    if (is_sealed(source) && decodes != YK_FORMAT_CHANNEL) {
+        return YK_NOT_FOR_OTHER_PLAYERS;
     }
     return source == YK_FORMAT_CHANNEL
                ? "only a Just Add Power receiver can show a Just Add Power transmitter"
@@ -71,6 +80,9 @@ const char *yk_decoding_misfit(struct yk_decoding_end screen, struct yk_decoding
     }
     if (source.formats == 0 || (screen.formats & source.formats) != 0) {
         return NULL;
+    }
+    if (screen.formats != 0 && is_sealed(source.formats)) {
+        return YK_NOT_FOR_OTHER_PLAYERS;
     }
     return screen.formats == 0
                ? "the screen is an output of a switcher, and can show only its inputs"

@@ -22,7 +22,8 @@ bool yk_can_decode(const struct yk_peer *screen, const struct yk_peer *source);
 bool yk_is_browser(const struct yk_peer *screen);
 /* True when only the encryption of `source`, which may be NULL, keeps the screen from showing it. */
 bool yk_lacks_decryption(const struct yk_peer *screen, const struct yk_peer *source);
-/* Why the screen cannot show the source, in a sentence without names; NULL when it can. */
+/* Why the screen cannot show the source, in a sentence without names, and with the remedy if
+ * encryption is the cause. NULL when it can. */
 const char *yk_decoding_misfit(struct yk_decoding_end screen, struct yk_decoding_end source);
 /* The same for two nodes. Either may be NULL. */
 const char *yk_decoding_refusal(const struct yk_peer *screen, const struct yk_peer *source);

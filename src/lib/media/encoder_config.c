@@ -36,14 +36,20 @@ static bool read_number(struct yk_encoder_settings *settings, const struct input
     return true;
 }
 
+static bool read_boolean(struct yk_encoder_settings *settings, const struct input *input)
+{
+    (void)settings;
+    return json_is_boolean(input->value) ||
+           yk_refuse(input->why, YK_EXIT_CONFIG, "%s: invalid value %s; use true or false",
+                     input->place, YK_SHOWN(input->value));
+}
+
 static bool read_flag(struct yk_encoder_settings *settings, const struct input *input)
 {
     bool *out = yk_encoder_member_in(settings, input->member);
 
     *out = json_is_true(input->value);
-    return json_is_boolean(input->value) ||
-           yk_refuse(input->why, YK_EXIT_CONFIG, "%s: invalid value %s; use true or false",
-                     input->place, YK_SHOWN(input->value));
+    return read_boolean(settings, input);
 }
 
 static bool is_valid_size(int width, int height)

@@ -12,7 +12,7 @@
       .is_public = true)                                                                           \
     X(kbits_per_s, kbits_per_s, ~TYPE(SHARE), "sources other than a laptop",                       \
       NUMBER(kbits_per_s, 200, 50000), .is_public = true)                                          \
-    X(encrypt, flag, ALL_TYPES, "", FLAG(is_encrypted), .is_public = true)                         \
+    X(encrypt, boolean, ALL_TYPES, "", OWN_CODE, .is_public = true)                                \
     X(max_pixels, number, ~(TYPE(TEST) | TYPE(PAGE) | TYPE(SHARE)),                                \
       "a file, a network stream, a capture device or the desktop",                                 \
       NUMBER(max_pixels, YK_PIXELS_MIN, YK_PIXELS_MAX), .goes = YK_AS_ARGUMENT, .is_public = true) \

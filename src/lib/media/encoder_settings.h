@@ -63,7 +63,7 @@ struct yk_encoder_settings {
     char language[YK_LANGUAGE_TAG_MAX];
     char certificate[YK_TLS_FINGERPRINT_SIZE]; /* the only one to trust; "": those of known CAs */
     char former_certificate[YK_TLS_FINGERPRINT_SIZE]; /* trusted together with those of the CAs */
-    bool is_encrypted;
+    bool is_encrypted; /* only from "key=-"; a configuration is read by encryption.h */
     const char *cache; /* the folder for prepared videos, borrowed; NULL: none are prepared */
     int cache_mb;      /* its limit; 0 in a configuration turns it off */
     struct yk_tv_channel first_channel; /* only for the agent, which puts a channel in the URL */

@@ -144,6 +144,7 @@ bool yk_igmp_media_read(struct yk_igmp_media *media, struct yk_slice json, const
         warn_if_present(media, &index, "ttl", "an integer from 1 to 255");
     }
     yk_append(media->text, sizeof media->text, "@", "%s:%u", group, media->port);
+    media->admits_browsers = yk_media_admits_browsers(json);
     return read_seal(media, &index, why);
 }
 

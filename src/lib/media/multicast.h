@@ -1,5 +1,5 @@
 /* multicast.h - reads what an igmp producer announces: {"group": "239.10.0.5", "port": 5004},
- * optionally with "sender", "program", "language", "hold_ms", "ttl" and "seal". */
+ * optionally with "sender", "program", "language", "hold_ms", "ttl", "seal" and "browsers". */
 #pragma once
 
 #include <netinet/in.h>
@@ -22,6 +22,7 @@ struct yk_igmp_media {
     uint16_t hold_ms;
     uint8_t ttl;              /* to send with; 1 unless stated */
     char seal[YK_SEAL_SIZE];  /* "": the stream is not encrypted */
+    bool admits_browsers;     /* with a seal: a browser screen may decrypt it too */
     struct yk_stream_key key; /* not read: the caller derives it from the seal */
     /* About an invalid optional member. It is ignored, since older files may use its name freely. */
     char warning[192];

@@ -25,6 +25,7 @@
 #include "setup/setup.h"
 #include "setup/show_link.h"
 #include "setup/source.h"
+#include "setup/source_encryption.h"
 #include "setup/survey.h"
 #include "setup/switcher.h"
 #include "setup/usb_host.h"
@@ -136,13 +137,23 @@ static bool check_appliance(struct adding *adding, struct yk_refusal *why)
     return good;
 }
 
+static bool has_key(const struct adding *adding)
+{
+    return !adding->context->access.open || yk_plan_begins_site(&adding->plan);
+}
+
 static bool check_key_and_usb(struct adding *adding, struct yk_refusal *why)
 {
-    const struct yk_access *access = &adding->context->access;
+    return yk_draft_check_key(&adding->node.draft, adding->options, has_key(adding), why) &&
+           yk_usb_host_fit(&adding->node.draft, adding->options, &adding->context->access.network,
+                           has_key(adding), why);
+}
 
-    return yk_draft_check_key(&adding->node.draft, adding->options,
-                              !access->open || yk_plan_begins_site(&adding->plan), why) &&
-           yk_usb_host_fit(&adding->node.draft, adding->options, &access->network, why);
+static void warn_of_encryption(const struct adding *adding)
+{
+    yk_usb_host_warn_plain(&adding->node.draft);
+    yk_source_warn_encrypted(has_video(adding) ? &adding->video.draft : &adding->node.draft,
+                             adding->options, has_key(adding));
 }
 
 static bool make_plan(struct adding *adding, const struct new_node *node, struct yk_refusal *why)
@@ -349,8 +360,7 @@ static void print_login_step(void)
     static const char step[] = "    %s: mkdir -p %s && (echo '%s'; echo '%s') >%s/50-yoke.conf";
     const char *lightdm = "/etc/lightdm/lightdm.conf.d", *sddm = "/etc/sddm.conf.d";
 
-    yk_print(stdout, "optional, to show the login screen too, run one of these and reboot; without "
-                     "encryption, others on the network can watch it");
+    yk_print(stdout, "optional, to show the login screen too, run one of these and reboot");
     yk_print(stdout, step, "LightDM", lightdm, "[Seat:*]",
              "display-setup-script=sh -c \"" ALLOW_ENCODER " || true\"", lightdm);
     yk_print(stdout, step, "SDDM", sddm, "[X11]", "DisplayCommand=/usr/bin/" ALLOW_ENCODER, sddm);
@@ -471,7 +481,7 @@ static int add(struct adding *adding)
     }
     if (good && options->dry_run) {
         yk_plan_print(plan);
-        yk_usb_host_warn_plain(&adding->node.draft);
+        warn_of_encryption(adding);
         return YK_EXIT_OK;
     }
     if (!good || !yk_plan_run(plan, &why) || !yk_survey_load_new_key(adding->context, plan, &why) ||
@@ -484,7 +494,7 @@ static int add(struct adding *adding)
         yk_print(stdout, "new site: key %s, %s", plan->site.fingerprint,
                  yk_access_network(&plan->site.network));
     }
-    yk_usb_host_warn_plain(&adding->node.draft);
+    warn_of_encryption(adding);
     return finish(adding);
 }
 

@@ -21,6 +21,7 @@
 #include "setup/setup.h"
 #include "setup/show_link.h"
 #include "setup/source.h"
+#include "setup/source_encryption.h"
 #include "setup/survey.h"
 #include "setup/switcher.h"
 #include "setup/usb_host.h"
@@ -265,6 +266,18 @@ static void make_plan(struct changing *changing)
     }
 }
 
+static bool check_encryption(struct changing *changing, struct yk_refusal *why)
+{
+    const struct yk_access *access = &changing->context->access;
+
+    if (!yk_draft_check_key(&changing->draft, changing->options, !access->open, why)) {
+        return false;
+    }
+    yk_source_warn_encrypted(&changing->draft, changing->options, !access->open);
+    return yk_usb_host_fit(&changing->draft, changing->options, &access->network, !access->open,
+                           why);
+}
+
 static bool prepare(struct changing *changing, struct yk_refusal *why)
 {
     const struct yk_options *options = changing->options;
@@ -277,9 +290,7 @@ static bool prepare(struct changing *changing, struct yk_refusal *why)
            yk_survey_check_host(&(struct yk_options){.no_service = true}, why) &&
            yk_inventory_lock(why) && choose_node(changing, why) && open_node(changing, why) &&
            yk_draft_change(draft, options, why) && yk_power_draft(draft, options, why) &&
-           yk_draft_check_key(draft, options, !changing->context->access.open, why) &&
-           yk_usb_host_fit(draft, options, &changing->context->access.network, why) &&
-           check_draft(changing, why) &&
+           check_encryption(changing, why) && check_draft(changing, why) &&
            yk_placements_check_room(&changing->room, &changing->config, draft->room, why);
 }
 

@@ -9,6 +9,7 @@
 #include "setup/inventory.h"
 #include "setup/own_size.h"
 #include "setup/power.h"
+#include "setup/source.h"
 
 #define NAME_SUFFIX " keyboard"
 
@@ -91,12 +92,13 @@ static bool draft_video(struct yk_draft *input, struct yk_draft *video, struct y
 {
     if (input->kind == YK_ADD_COMPUTER && (options->from != NULL || options->stream == NULL)) {
         options->from = options->from != NULL ? options->from : "desktop";
-        options->encrypt = true;
+        options->encrypt = !options->plain;
     }
     if (!yk_draft_make(video, options, why) || !yk_power_draft(video, options, why)) {
         return false;
     }
     yk_source_use_own_size(video);
+    yk_source_use_low_delay(video, options);
     json_object_update_missing(video->document, input->document); /* the network and the key */
     derive_name(input, options->name);
     return options->no_service || yk_service_check_units(&video->service, why);

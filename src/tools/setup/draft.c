@@ -19,6 +19,7 @@
 #include "setup/option_list.h"
 #include "setup/set_top_box.h"
 #include "setup/source.h"
+#include "setup/source_encryption.h"
 #include "setup/switcher.h"
 #include "setup/usb.h"
 
@@ -131,7 +132,7 @@ static bool make_source(struct yk_draft *draft, const struct yk_options *options
     const struct yk_source_kind *former = yk_source_before(draft);
     bool had_display = former != NULL && former->needs_display;
 
-    if (!yk_source_draft(draft, options, why)) {
+    if (!yk_source_draft(draft, options, why) || !yk_source_set_encryption(draft, options, why)) {
         return false;
     }
     draft->service.sets_display = had_display && draft->source != former;
@@ -483,7 +484,7 @@ static bool check_changes(const char *id, unsigned nodes, const struct yk_option
         struct yk_slice name = yk_option_list_next(&rest);
 
         if ((yk_option_list_has("stream", name) && options->from == NULL) ||
-            yk_option_list_has("renew-link link-sha256 command", name) ||
+            yk_option_list_has("renew-link link-sha256 command plain no-low-delay", name) ||
             !(yk_option_list_has("name", name) || yk_option_list_has(allowed, name))) {
             return yk_refuse(why, YK_EXIT_USAGE,
                              "--reset: \"%.*s\" is not an option of %s that has a default; see "

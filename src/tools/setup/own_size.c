@@ -78,7 +78,7 @@ void yk_source_suggest_auto(const struct yk_draft *draft)
     }
 }
 
-static bool is_computer(const struct yk_draft *draft)
+bool yk_source_is_computer(const struct yk_draft *draft)
 {
     struct yk_id input;
 
@@ -88,7 +88,7 @@ static bool is_computer(const struct yk_draft *draft)
 void yk_source_update_own_size(const struct yk_draft *draft, const struct yk_options *options)
 {
     if ((yk_option_is_reset(options, "--size") || has_auto_size(draft->driver)) &&
-        is_computer(draft)) {
+        yk_source_is_computer(draft)) {
         yk_source_use_own_size(draft);
     } else if (options->size != NULL && has_auto_size(draft->driver) &&
                yk_source_is_recorded(draft->source)) {

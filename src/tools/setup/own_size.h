@@ -5,6 +5,8 @@
 
 /* True for a desktop or capture card. Accepts NULL. */
 bool yk_source_is_recorded(const struct yk_source_kind *kind);
+/* True if this host has the node ID-input. */
+bool yk_source_is_computer(const struct yk_draft *draft);
 /* Call this after "--size" has been applied: only a desk's computer keeps its own size. */
 void yk_source_update_own_size(const struct yk_draft *draft, const struct yk_options *options);
 /* Has a desktop or capture card without a fixed size sent at its own size. */

@@ -359,6 +359,15 @@ static void warn_of_missing_sound(const struct yk_source_kind *kind, const char 
     }
 }
 
+void yk_source_use_low_delay(const struct yk_draft *draft, const struct yk_options *options)
+{
+    if (json_object_get(draft->driver, "audio") != NULL &&
+        yk_draft_before(draft, "driver", "audio") == NULL && !options->no_low_delay &&
+        !yk_option_is_reset(options, "--low-delay")) {
+        json_object_set_new(draft->driver, "low_delay", json_true());
+    }
+}
+
 static bool apply_all(const struct yk_draft *draft, json_t *object,
                       struct yk_encoder_settings *settings, const struct yk_options *options,
                       struct yk_refusal *why)
@@ -421,6 +430,11 @@ static bool apply_all(const struct yk_draft *draft, json_t *object,
     if (sets_certificate(options)) {
         json_object_del(object, "former_certificate");
     }
+    if (options->no_low_delay) {
+        json_object_del(object, "low_delay");
+    } else if (yk_source_is_computer(draft)) {
+        yk_source_use_low_delay(draft, options);
+    }
     if (!options->low_delay && json_object_get(object, "audio") == NULL &&
         json_object_del(object, "low_delay") == 0) {
         yk_print_error("warning: \"low_delay\" needs sound and is removed");
@@ -457,22 +471,6 @@ static bool set_ttl(struct yk_draft *draft, const char *text, struct yk_refusal 
     return true;
 }
 
-static bool set_encryption(struct yk_draft *draft, const struct yk_options *options,
-                           bool is_external, struct yk_refusal *why)
-{
-    if (options->encrypt && is_external) {
-        return yk_refuse(
-            why, YK_EXIT_USAGE,
-            "--encrypt: requires --from; only yoke's own encoder can encrypt a stream");
-    }
-    if (options->encrypt) {
-        json_object_set_new(draft->driver, "encrypt", json_true());
-    } else if (yk_option_is_reset(options, "--encrypt")) {
-        json_object_del(draft->driver, "encrypt");
-    }
-    return true;
-}
-
 bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
                      struct yk_refusal *why)
 {
@@ -492,9 +490,6 @@ bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
         return false;
     }
     if (options->ttl != NULL && !set_ttl(draft, options->ttl, why)) {
-        return false;
-    }
-    if (!set_encryption(draft, options, is_external, why)) {
         return false;
     }
     if (is_external) {

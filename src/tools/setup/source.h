@@ -7,6 +7,8 @@
  * prompt for the input, it prompts for those too. */
 bool yk_source_draft(struct yk_draft *draft, const struct yk_options *options,
                      struct yk_refusal *why);
+/* For a computer: gives it low delay when it gets sound, unless an option declines that. */
+void yk_source_use_low_delay(const struct yk_draft *draft, const struct yk_options *options);
 /* Returns the kind of the input before a change; NULL: there was none. */
 const struct yk_source_kind *yk_source_before(const struct yk_draft *draft);
 /* Shortens the URL and says so, because the output of a dry run ends up in logs and bug reports. */

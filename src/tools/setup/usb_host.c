@@ -288,8 +288,9 @@ static bool check_encrypted(const struct host *host, bool is_new)
     if (plain != NULL) {
         return yk_refuse(
             host->why, YK_EXIT_CONFIG,
-            "--encrypt: the USB source %s is not encrypted, and its usbipd would serve "
-            "all devices of this host; first " HOW_TO_ENCRYPT,
+            "the USB source %s is not encrypted, and its usbipd would serve all devices of this "
+            "host; first " HOW_TO_ENCRYPT ", or add --plain to let anyone on the network attach "
+            "these too",
             plain->id.text, plain->id.text);
     }
     warn_of_daemons();
@@ -303,37 +304,52 @@ static bool check_plain(const struct host *host)
     if (encrypted != NULL) {
         return yk_refuse(host->why, YK_EXIT_CONFIG,
                          "the USB source %s is encrypted, and a usbipd would serve its devices "
-                         "to anyone; add --encrypt, or first replace \"encrypt\": true with "
+                         "to anyone; omit --plain, or first replace \"encrypt\": true with "
                          "\"usbipd\": true in %s and restart its agent",
                          encrypted->id.text, encrypted->file);
     }
     return yk_draft_need_package(yk_file_is_program(yk_usbip_paths->tool), "usbip", host->why);
 }
 
-/* The source keeps its port. The caller has locked the inventory. */
-static bool fit_change(struct host *host, struct yk_draft *draft, const struct yk_options *options)
+static bool was_encrypted(const struct yk_draft *draft)
 {
-    bool was_encrypted = json_is_true(yk_draft_before(draft, "driver", "encrypt"));
+    return json_is_true(yk_draft_before(draft, "driver", "encrypt"));
+}
+
+/* Only --plain ends the encryption. */
+static bool gets_encryption(const struct yk_draft *draft, const struct yk_options *options,
+                            bool has_key)
+{
+    bool gets_default = draft->before == NULL || yk_option_is_reset(options, "--encrypt");
+
+    return !options->plain &&
+           (options->encrypt || was_encrypted(draft) || (gets_default && has_key));
+}
+
+/* The source keeps its port. The caller has locked the inventory. */
+static bool fit_change(struct host *host, struct yk_draft *draft, const struct yk_options *options,
+                       bool is_encrypted)
+{
     struct yk_refusal ignored;
 
     read_settings(&host->former, json_object_get(draft->before, "driver"), &ignored);
     if ((options->devices != NULL || options->sockets != NULL) && !check_devices(host)) {
         return false;
     }
-    if (was_encrypted ? !yk_option_is_reset(options, "--encrypt") : !options->encrypt) {
+    if (is_encrypted == was_encrypted(draft)) {
         return true;
     }
-    json_object_del(draft->driver, was_encrypted ? "encrypt" : "usbipd");
-    json_object_set_new(draft->driver, was_encrypted ? "usbipd" : "encrypt", json_true());
+    json_object_del(draft->driver, is_encrypted ? "usbipd" : "encrypt");
+    json_object_set_new(draft->driver, is_encrypted ? "encrypt" : "usbipd", json_true());
     yk_usb_host_warn_plain(draft);
-    return was_encrypted ? check_plain(host) : check_encrypted(host, false);
+    return is_encrypted ? check_encrypted(host, false) : check_plain(host);
 }
 
 bool yk_usb_host_fit(struct yk_draft *draft, const struct yk_options *options,
-                     const struct yk_network *network, struct yk_refusal *why)
+                     const struct yk_network *network, bool has_key, struct yk_refusal *why)
 {
     struct host host = {.network = network, .why = why};
-    bool good;
+    bool is_encrypted = gets_encryption(draft, options, has_key), good;
 
     if (!draft->is_usb_source) {
         return true;
@@ -341,13 +357,13 @@ bool yk_usb_host_fit(struct yk_draft *draft, const struct yk_options *options,
     good = read_settings(&host.added, draft->driver, why) &&
            (draft->before != NULL || yk_inventory_lock(why)) && load_others(&host, draft->file);
     if (good && draft->before != NULL) {
-        good = fit_change(&host, draft, options);
+        good = fit_change(&host, draft, options, is_encrypted);
     } else if (good) {
         good = check_devices(&host) &&
-               (options->encrypt ? check_encrypted(&host, true) : check_plain(&host));
+               (is_encrypted ? check_encrypted(&host, true) : check_plain(&host));
         json_object_update_new(draft->driver,
-                               json_pack("{s:b, s:i}", options->encrypt ? "encrypt" : "usbipd",
-                                         true, "port", find_port(&host)));
+                               json_pack("{s:b, s:i}", is_encrypted ? "encrypt" : "usbipd", true,
+                                         "port", find_port(&host)));
     }
     free(host.others);
     return good;
@@ -357,7 +373,7 @@ void yk_usb_host_warn_plain(const struct yk_draft *draft)
 {
     if (draft->is_usb_source && json_object_get(draft->driver, "encrypt") == NULL) {
         yk_print_error(
-            "warning: without --encrypt, anyone on the network can attach and read these "
+            "warning: the source is plain, so anyone on the network can attach and read these "
             "devices; to encrypt later, " HOW_TO_ENCRYPT,
             draft->id);
     }

@@ -7,6 +7,7 @@
 #include "base/isolate.h"
 #include "base/packet.h"
 #include "gateway/copier.h"
+#include "media/cipher.h"
 #include "media/sandbox.h"
 #include "screen/damage.h"
 #include "screen/datagram.h"
@@ -127,12 +128,18 @@ static void report(struct child *child, yk_time now)
     child->facts_at = now;
 }
 
-static void enter_sandbox(struct child *child)
+static bool load_cipher(const struct yk_screen_selection *selection, struct yk_refusal *why)
+{
+    return !selection->key.is_set || yk_cipher_load() ||
+           yk_refuse(why, YK_EXIT_INTERNAL, "OpenSSL has no ChaCha20-Poly1305; check openssl.cnf");
+}
+
+static void enter_sandbox(struct child *child, const struct yk_screen_selection *selection)
 {
     struct yk_screen_facts facts = {0};
     struct yk_refusal why;
 
-    if (!yk_sandbox_calls(YK_SANDBOX_PREVIEW, &why)) {
+    if (!load_cipher(selection, &why) || !yk_sandbox_calls(YK_SANDBOX_PREVIEW, &why)) {
         yk_screen_fact_set(facts.trouble, sizeof facts.trouble, why.text);
         write_facts(child, &facts);
         flush(child);
@@ -154,7 +161,7 @@ void yk_gateway_child_run(pid_t parent, int channel)
     av_log_set_level(AV_LOG_QUIET);
     yk_receiver_start(&child.receiver, (struct yk_preferences){.selection = selection,
                                                                .avoided_codec = YK_CODEC_S302M});
-    enter_sandbox(&child);
+    enter_sandbox(&child, &selection);
     child.started_at = child.moved_at = yk_now();
     for (;;) {
         yk_time now = yk_now();

@@ -34,7 +34,7 @@ void yk_gateway_screen_close(struct yk_gateway_screen *screen)
 void yk_gateway_screen_obey(struct yk_gateway_screen *screen,
                             const struct yk_screen_request *request, int socket, yk_time now)
 {
-    assert((request->order == YK_SCREEN_PLAY) == (socket >= 0) && !request->selection.key.is_set);
+    assert((request->order == YK_SCREEN_PLAY) == (socket >= 0));
     if (request->order == YK_SCREEN_PLAY || request->order == YK_SCREEN_STOP) {
         screen->generation = socket >= 0 ? request->generation : 0;
         yk_gateway_stream_play(&screen->stream, socket, request->selection, now);

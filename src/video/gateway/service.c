@@ -104,8 +104,7 @@ static void read_order(struct service *service, struct agent *agent, yk_time now
         disconnect(service, agent);
     } else if (!yk_screen_request_read(&request, (struct yk_slice){message, (size_t)size}) ||
                (request.order == YK_SCREEN_PLAY) != (socket >= 0) ||
-               (request.order == YK_SCREEN_LINK) != (agent->link.order == 0) ||
-               request.selection.key.is_set) {
+               (request.order == YK_SCREEN_LINK) != (agent->link.order == 0)) {
         yk_log(YK_LOG_WARNING,
                "agent: invalid request; install matching versions of yoke and yoke-gateway");
     } else if (request.order == YK_SCREEN_LINK) {

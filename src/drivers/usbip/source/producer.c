@@ -370,12 +370,13 @@ static bool check_media(void *context, struct yk_slice media, struct yk_refusal 
     return yk_usbip_settings_media(&self->settings, media, why);
 }
 
-static const char *longest_media(void *context)
+static const char *longest_media(void *context, bool has_key)
 {
     struct producer *self = context;
     struct yk_usbip_facts facts = yk_usbip_producer_facts(
         self, self->settings.host[0] != 0 ? self->settings.host : LONGEST_HOST);
 
+    (void)has_key;
     yk_usbip_media_text(self->longest, &facts, true);
     return self->longest;
 }

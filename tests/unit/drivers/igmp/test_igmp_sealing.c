@@ -1,9 +1,12 @@
-/* The ranges of nonces that an encrypted source gives to its encoder processes. */
+/* What a source announces with each choice of encryption, and the ranges of nonces that it gives to
+ * its encoder processes. */
 #include "drivers/igmp/igmp_internal.h"
 #include "lib/suite.h"
 
 static struct yk_auth auth;
 static unsigned announcements;
+static char announced[YK_FRAME_MAX + 1];
+static struct yk_igmp self;
 
 static struct yk_driver_credentials credentials(void *host)
 {
@@ -14,18 +17,58 @@ static struct yk_driver_credentials credentials(void *host)
 static void announce(void *host, const char *media)
 {
     (void)host;
-    (void)media;
+    snprintf(announced, sizeof announced, "%s", media);
     announcements++;
 }
 
+static void set_key(const char *key)
+{
+    yk_auth_init(&auth, yk_slice_of(key), yk_slice_of(""));
+}
+
+static void start(enum yk_encryption encryption, const char *media)
+{
+    self = (struct yk_igmp){.env = {.credentials = credentials, .announce = announce},
+                            .settings = {.has_encoder = true, .encryption = encryption}};
+    announcements = 0;
+    set_key("a site key for tests only");
+    ck_assert(yk_igmp_sealing_init(&self, yk_slice_of(media), &self.failure));
+}
+
+START_TEST(only_the_default_admits_browsers)
+{
+    start(YK_ENCRYPTION_SITE, "{\"browsers\":false}");
+    ck_assert(yk_igmp_sealing_renew(&self));
+    ck_assert_ptr_nonnull(strstr(announced, "{\"browsers\":true,\"seal\":"));
+    start(YK_ENCRYPTION_PLAYERS, "{\"browsers\":true}");
+    ck_assert(yk_igmp_sealing_renew(&self));
+    ck_assert_ptr_nonnull(strstr(announced, "{\"seal\":"));
+}
+END_TEST
+
+START_TEST(only_the_default_follows_the_key_in_force)
+{
+    start(YK_ENCRYPTION_SITE, "{\"port\":1}");
+    ck_assert(yk_igmp_sealing_renew(&self));
+    set_key("");
+    ck_assert(yk_igmp_sealing_is_due(&self) && yk_igmp_sealing_renew(&self));
+    ck_assert_str_eq(announced, "{\"port\":1}");
+    ck_assert(!yk_igmp_sealing_is_due(&self) && !yk_igmp_sealing_applies(&self));
+    set_key("a later key for tests only");
+    ck_assert(yk_igmp_sealing_is_due(&self) && yk_igmp_sealing_applies(&self));
+
+    start(YK_ENCRYPTION_PLAYERS, "{\"port\":1}");
+    set_key("");
+    ck_assert(yk_igmp_sealing_is_due(&self) && !yk_igmp_sealing_renew(&self));
+    ck_assert_uint_eq(announcements, 0);
+}
+END_TEST
+
 START_TEST(a_new_key_follows_the_last_range)
 {
-    static struct yk_igmp self = {.env = {.credentials = credentials, .announce = announce},
-                                  .settings.encoder.is_encrypted = true};
     struct yk_sealer last, first;
 
-    yk_auth_init(&auth, yk_slice_of("a site key for tests only"), yk_slice_of(""));
-    ck_assert(yk_igmp_sealing_init(&self.sealing, yk_slice_of("{}"), &self.failure));
+    start(YK_ENCRYPTION_PLAYERS, "{}");
     ck_assert(yk_igmp_sealing_renew(&self));
     self.sealing.runs = YK_RUNS_MAX - 1;
     last = yk_igmp_sealing_next_run(&self);
@@ -41,7 +84,9 @@ END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {a_new_key_follows_the_last_range, NULL};
+    const TTest *const tests[] = {only_the_default_admits_browsers,
+                                  only_the_default_follows_the_key_in_force,
+                                  a_new_key_follows_the_last_range, NULL};
 
     return suite_main("igmp sealing", tests);
 }

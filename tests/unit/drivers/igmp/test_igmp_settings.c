@@ -133,7 +133,7 @@ static void expect_encoder(const char *config, const char *wanted)
     ck_assert(settings.command.uses_address);
     ck_assert_ptr_nonnull(strstr(settings.command.args[0], "/yoke-encoder"));
     yk_igmp_settings_place_cache(&settings, "ads", "/srv/{state}");
-    argv = yk_igmp_settings_argv(&settings, values);
+    argv = yk_igmp_settings_argv(&settings, values, false);
     for (size_t i = 1; argv[i] != NULL; i = i == 1 ? 5 : i + 1) {
         yk_append(found, sizeof found, " ", "%s", argv[i]);
     }

@@ -631,7 +631,7 @@ START_TEST(an_empty_socket_is_no_fault_and_reserves_the_longest_media)
     open_producer("{\"sockets\":[\"1-2\"],\"host\":\"10.0.5.3\"}");
     expect_report(YK_REPORT_ACTIVE, "no device bound, usbipd at 10.0.5.3:3240");
     ck_assert_str_eq(announced, "");
-    longest = json_loads(yk_driver_usbip_producer.longest_media(driver), 0, NULL);
+    longest = json_loads(yk_driver_usbip_producer.longest_media(driver, true), 0, NULL);
     ck_assert_uint_eq(json_array_size(json_object_get(longest, "busids")), 16);
     json_decref(longest);
     close_producer();
