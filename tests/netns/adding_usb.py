@@ -77,7 +77,7 @@ def test_sockets_are_written_without_their_devices(lab):
             "type": "usbip",
             "busids": [{"id": "046d:c31c", "serial": "A1"}],
             "sockets": ["1-3", "1-4"],
-            "usbipd": True,
+            "encrypt": True,
             "port": 3240,
         },
         "the driver",
@@ -96,7 +96,7 @@ def test_hubs_and_missing_sockets_are_explained(lab):
     refused(source(box, "a", "--socket", "1-2", "--socket", "1-4"), 64, "more than once")
     refused(add(box, "usb-port", "a", "--encrypt"), 64, "--encrypt")
     refused(add(box, "--csv", "site.csv", "--socket", "1-2"), 64, "--socket")
-    done = exits(source(box, "a", "--socket", "7-1,1-2.1", "--dry-run"), 0, "sockets that may appear")
+    done = exits(source(box, "a", "--socket", "7-1,1-2.1", "--plain", "--dry-run"), 0, "sockets that may appear")
     true(all(text in done.err for text in ("7-1 until bus 7", "1-2.1 until hub 1-2", WARNING)), done.err)
     equal(files(box), ["etc/site.json", "etc/site.psk"], "what was made")
 
@@ -113,7 +113,7 @@ def test_a_socket_belongs_to_one_source(lab):
     ):
         configure(box, "old", **theirs)
         refused(source(box, "a", *ours), 73, "yoke remove old")
-    configure(box, "old", busids=["1-1"], sockets=["1-10"])
+    configure(box, "old", busids=["1-1"], sockets=["1-10"], encrypt=True)
     true("old also selects" in exits(source(box, "a", "--device", "1-1"), 0, "a shared device").err, "the warning")
 
 
@@ -138,7 +138,7 @@ def test_encrypted_sources_need_no_usbipd_and_get_their_own_ports(lab):
         "PATH": os.path.dirname(shutil.which("nsenter"))
     }
     for node_id, busid, port in (("a", "1-1", 3240), ("b", "1-2", 3241)):
-        done = exits(source(box, node_id, "--device", busid, "--encrypt"), 0, "add")
+        done = exits(source(box, node_id, "--device", busid), 0, "add")
         true(WARNING not in done.err and "modprobe usbip_host" in done.out, repr(done))
         driver = written(box, node_id)["driver"]
         equal((driver["encrypt"], driver["port"], "usbipd" in driver), (True, port, False), "the transport")
@@ -150,11 +150,24 @@ def test_encrypted_sources_need_no_usbipd_and_get_their_own_ports(lab):
 def test_encryption_needs_a_key_and_excludes_plain_sources(lab):
     box = desk(lab)
     configure(box, "old", busids=["1-1"], usbipd=True)
-    refused(source(box, "a", "--socket", "1-2", "--encrypt"), 78, "old is not encrypted", "yoke change old --encrypt")
+    for words in ((), ("--encrypt",)):
+        done = source(box, "a", "--socket", "1-2", *words)
+        refused(done, 78, "old is not encrypted", "yoke change old --encrypt", "--plain")
     configure(box, "old", busids=["1-1"], encrypt=True)
-    refused(source(box, "a", "--socket", "1-2"), 78, "old is encrypted", "add --encrypt")
+    refused(source(box, "a", "--socket", "1-2", "--plain"), 78, "old is encrypted", "omit --plain")
+    refused(source(box, "a", "--socket", "1-2", "--plain", "--encrypt"), 64, "cannot be combined")
     box.write("site.json", {"network": {"interface": "eth0"}})
     refused(source(box, "a", "--socket", "1-2", "--encrypt"), 78, "no key")
+
+
+def test_a_source_is_plain_by_choice_or_in_an_open_site(lab):
+    box = desk(lab)
+    chosen = exits(source(box, "a", "--socket", "1-2", "--plain"), 0, "add")
+    box.write("site.json", {"network": {"interface": "eth0"}, "psk_file": None})
+    in_open_site = exits(source(box, "b", "--socket", "1-4"), 0, "add")
+    for node_id, done in (("a", chosen), ("b", in_open_site)):
+        driver = written(box, node_id)["driver"]
+        equal((driver["usbipd"], "encrypt" in driver, WARNING in done.err), (True, False, True), node_id)
 
 
 def test_a_usbipd_is_reported_to_an_encrypted_source(lab):
@@ -165,19 +178,19 @@ def test_a_usbipd_is_reported_to_an_encrypted_source(lab):
     box.host.spawn(
         "usbipd", ["sh", "-c", "printf usbipd >/proc/$$/comm; echo ready; read line"], stdin=subprocess.PIPE
     ).wait_log("ready")
-    done = exits(source(box, "a", "--socket", "1-2", "--encrypt"), 0, "add")
+    done = exits(source(box, "a", "--socket", "1-2"), 0, "add")
     true("usbipd is running" in done.err and "systemctl disable --now usbipd.service" in done.err, done.err)
 
 
 def test_a_terminal_lists_sockets_and_asks_only_for_the_devices(lab):
     box = desk(lab)
-    shown = answer(box, "a", b"046d:c31c, socket:1-3\n")
+    shown = answer(box, "a", b"046d:c31c, socket:1-3\n", "--plain")
     true("socket:1-3  Keys" in shown and "empty sockets: 1-3.2, 1-2, 1-4\r" in shown and WARNING in shown, shown)
     equal(
         (written(box, "a")["driver"]["sockets"], written(box, "a")["driver"]["usbipd"]), (["1-3"], True), "the source"
     )
     exits(box.yoke("remove", "a"), 0, "remove")
-    true(WARNING not in answer(box, "b", b"socket:1-3\n", "--encrypt"), "no warning")
+    true(WARNING not in answer(box, "b", b"socket:1-3\n"), "no warning")
     true(written(box, "b")["driver"]["encrypt"], "the transport")
 
 

@@ -103,7 +103,7 @@ def test_it_refuses_what_it_cannot_do(lab):
     wait_faults(screen, "cannot-decrypt", "browser-closed")
     screen.process.wait_until("the old picture ends", lambda: gateway.last("play", "stop")["order"] == "stop")
     for command in ("pair patio secret", "set patio fallback=secret"):
-        says(screen, command, "a browser screen cannot show an encrypted source")
+        says(screen, command, 'admit browser screens with "yoke change SOURCE --reset encrypt')
     equal(gateway.last("play", "decrypt"), played, "the last stream that the gateway got")
 
 

@@ -61,7 +61,7 @@ def test_tools_explain_a_screen_that_cannot_decrypt(lab):
     dec.wait_state("active")
     true("239.10.0.5:5004 (encrypted)" in exits(dec.yoke("list"), 0, "list").out, "the source's media")
     broken(dec, "dec", "picture", "the source is encrypted", "key rotation")
-    case.refused(dec.yoke("pair", "dec", "enc"), 1, "the source is encrypted", "own player")
+    case.refused(dec.yoke("pair", "dec", "enc"), 1, "the source is encrypted", "--plain", "can then watch")
 
 
 def test_a_picture_that_comes_is_whole(lab):

@@ -200,6 +200,30 @@ def test_a_source_with_auto_has_max_pixels_while_it_is_a_computer(lab: Lab) -> N
         )
 
 
+def test_a_computer_gets_low_delay_with_its_sound(lab: Lab) -> None:
+    host = Host(lab)
+    card = "--from capture:/dev/null"
+    for words, is_low in (
+        (f"computer pc {card} --audio hw:1", True),
+        (f"computer pc {card} --audio hw:1 --no-low-delay", False),
+        (f"computer pc {card}", False),
+        (f"source pc {card} --audio hw:1", False),
+    ):
+        equal('"low_delay": true' in exits(host.run(f"add {words} --dry-run"), 0, words).out, is_low, words)
+    refused(host.run(f"add computer pc {card} --audio hw:1 --low-delay --no-low-delay"), 64, "cannot be combined")
+
+    exits(host.run(f"add computer pc {card} --no-service"), 0, "add")
+    for words, is_low in (
+        ("--audio hw:1", True),
+        ("--no-low-delay", None),
+        ("--audio hw:2", None),
+        ("--reset audio", None),
+        ("--audio hw:1 --reset low-delay", None),
+    ):
+        exits(host.run(f"change pc {words} --no-service"), 0, words)
+        equal(host.config("pc")["driver"].get("low_delay"), is_low, f"low delay after {words}")
+
+
 def test_a_computers_output_suits_its_picture(lab: Lab) -> None:
     host = Host(lab)
     before = host.files()
@@ -207,6 +231,7 @@ def test_a_computers_output_suits_its_picture(lab: Lab) -> None:
         ("", "uinput", True),
         ("--from capture:/dev/null", "gadget", True),
         ("--from test --output uinput", "uinput", True),
+        ("--from test --output uinput --plain", "uinput", False),
         ("--stream 239.10.7.7:5004", "gadget", False),
     ):
         script = exits(host.run(f"add computer pc --dry-run {words}"), 0, words).out

@@ -224,12 +224,38 @@ def test_only_our_encoder_in_a_site_with_a_key_encrypts(lab: Lab) -> None:
         ("--size 640x360", True),
         ("--from desktop --display :3", True),
         ("--reset encrypt", None),
+        ("--plain", False),
+        ("--size 320x180", False),
         ("--encrypt", True),
     ):
         equal(host.changed(*words.split())["driver"].get("encrypt"), is_encrypted, words)
     true('"encrypt" does not apply' in exits(host.change("--reset", "from"), 0, "an external stream").err, "a warning")
     host.write("site.json", {"network": {"interface": "eth0"}})
     refused(host.change("--from", "test", "--encrypt"), 78, "no key")
+
+
+def test_a_user_is_told_when_other_players_lose_a_source(lab: Lab) -> None:
+    def warns(*words: str) -> bool:
+        return "cannot show it; if they must" in exits(host.yoke(*words), 0, " ".join(words)).err
+
+    host = Host(lab)
+    add = ("add", "source", "b", "--dry-run", "--from", "test")
+    equal(warns(*add), False, "a warning for a new source")
+    equal(warns(*add, "--stream", "239.10.7.8:5004"), True, "a warning for a chosen group")
+    equal(warns(*add, "--stream", "239.10.7.8:5004", "--plain"), False, "a warning for a plain source")
+    refused(host.yoke(*add, "--plain", "--encrypt"), 64, "--plain cannot be combined with --encrypt")
+
+    host.configure("producer", {"type": "igmp"}, media=MEDIA)
+    equal(host.changed("--plain")["driver"], {"type": "igmp"}, "an external stream, which is plain anyway")
+    for words, is_lost in (
+        ("--from test", True),
+        ("--encrypt", False),
+        ("--reset encrypt", False),
+        ("--plain", False),
+        ("--reset encrypt", True),
+    ):
+        equal("--plain" in exits(host.change(*words.split()), 0, words).err, is_lost, f"a warning for {words}")
+    refused(host.change("--reset", "plain"), 64, "--reset")
 
 
 def test_a_desktop_is_warned_that_it_has_no_sound_of_its_own(lab: Lab) -> None:
@@ -335,11 +361,17 @@ def test_a_usb_source_keeps_its_port_and_its_own_devices(lab: Lab) -> None:
     )
     host.changed("--socket", "1-1", "--reset", "device")
     (host.host.root / "run/bin/usbip").touch(0o755)
-    equal(
-        host.changed("--socket", "1-1,1-4", "--reset", "encrypt")["driver"],
-        {"type": "usbip", "sockets": ["1-1", "1-4"], "usbipd": True, "port": 3250},
-        "the driver",
-    )
+    for words, transport in (
+        ("--socket 1-1,1-4 --reset encrypt", "encrypt"),
+        ("--plain", "usbipd"),
+        ("--name Bench", "usbipd"),
+        ("--reset encrypt", "encrypt"),
+    ):
+        equal(
+            host.changed(*words.split())["driver"],
+            {"type": "usbip", "sockets": ["1-1", "1-4"], transport: True, "port": 3250},
+            f"the driver after {words}",
+        )
 
 
 def test_a_new_name_fails_at_once_if_the_agent_cannot_start(lab: Lab) -> None:

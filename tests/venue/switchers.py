@@ -151,7 +151,9 @@ def test_a_source_is_refused_on_screens_that_cannot_show_it_also_after_a_restart
     ]
     for screen, source in misfits:
         result = folder.yoke("pair", screen, source)
-        reason = "different switchers" if "hall" in screen + source else "of a switcher"
+        reason = (
+            "different switchers" if "hall" in screen + source else "--plain" if source == "sealed" else "of a switcher"
+        )
         true(result.exit != 0 and reason in result.err and "its pairing is unchanged" in result.err, result)
     equal((process.end(), control.process.end()), (0, 0), "exit statuses")
     control.start().devices()
