@@ -8,14 +8,14 @@ import case
 import viewer
 from gateway import Gateway
 from lab import wait_for
-from patio import CLOSED, MUTED, Patio, is_audible, wait_moving
+from patio import CLOSED, MUTED, Patio, is_audible, seal_of, wait_moving
 from reader import Reader, request
 
 
 def test_a_browser_plays_switches_and_closes(lab):
     patio = Patio(lab)
-    patio.film("red")
-    patio.image("blue")
+    sources = patio.film("red"), patio.image("blue")
+    case.true(all(map(seal_of, sources)), "the sources are encrypted by default")
     patio.switch("red")
     with viewer.Chromium(lab, lab.host("tablet")) as tablet:
         tablet.open(f"{patio.screen.link[:-4]} {patio.screen.link[-4:]}")  # typed with a space

@@ -63,6 +63,11 @@ def is_audible(tablet):
     return video(tablet, f"!video.paused && !video.muted && video.volume > 0 && ({has_sound})")
 
 
+def seal_of(source):
+    """None for a plain source."""
+    return source.status()["self"]["media"].get("seal")
+
+
 def codes_of(announcement):
     return {*announcement.get("faults", ()), *announcement.get("warnings", ())}
 

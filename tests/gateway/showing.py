@@ -158,10 +158,11 @@ def a_press_before_the_sound_is_remembered(patio, tablet):
 
 
 @in_both_browsers
-def an_encrypted_source_is_refused(patio, tablet):
+def a_source_for_players_only_is_refused(patio, tablet):
     red, blue = patio.film("red"), patio.film("blue", encrypt=True)
     patio.watch(tablet, "red")
-    case.refused(patio.screen.yoke("pair", "patio", "blue"), 1, "browser screen", "encrypted")
+    refusal = patio.screen.yoke("pair", "patio", "blue")
+    case.refused(refusal, 1, "browser screen", "encrypted", "--reset encrypt")
     patio.wait_playing(tablet, "red")
     red.stop()
     red.config["driver"] = blue.config["driver"]
@@ -169,9 +170,16 @@ def an_encrypted_source_is_refused(patio, tablet):
     red.start()
     patio.wait_fault("cannot-decrypt")
     case.true("blue" not in tablet.wait_colour("black"), "the encrypted picture")
-    patio.expect_why("browser", "encryption")
+    patio.expect_why("browser", "encrypted", "--reset encrypt")
+    advice = refusal.err + patio.screen.yoke("why", "patio").out
+    case.true("--plain" not in advice, f"a browser needs no plain source: {advice}")
     records = Reader(tablet.host, patio.screen).records()
     case.equal({next(records)[0] for _ in range(5)}, {"D"}, "what the link gives")
+    red.stop()
+    del red.config["driver"]["encrypt"]
+    red.write_config()
+    red.start()
+    patio.wait_playing(tablet, "blue")
 
 
 def test_browsers_with_other_interfaces(lab):
