@@ -19,7 +19,7 @@ def start(guest, **driver):
 
 
 def start_with(guest, driver):
-    config = image.node("card", "producer", {"source": "capture:/dev/video0", **driver})
+    config = image.node("card", "producer", {"source": "capture:/dev/video0", "encrypt": False, **driver})
     (guest.shared / "card.json").write_text(json.dumps(config))
     guest.run("cp /shared/card.json /etc/yoke && systemctl restart yoke-agent@card")
 

@@ -162,7 +162,7 @@ def record_stream(host, seconds):
 
 
 def test_both_codecs_keep_colours_and_sound(lab):
-    meeting, tap = Meeting(lab), lab.host("tap")
+    meeting, tap = Meeting(lab, encrypt=False), lab.host("tap")
     graph = "pal75bars=s=1280x720,drawbox=w=160:color=0xbfbfbf:t=fill"  # in BT.601
     for frames, options in (
         (encode(graph, options="-colorspace bt709"), {"matrix": 6}),

@@ -23,7 +23,7 @@ HABITS = {
 
 
 def test_each_habit_keeps_its_colours(lab):
-    meeting, tap = Meeting(lab), lab.host("tap")
+    meeting, tap = Meeting(lab, encrypt=False), lab.host("tap")
     frames = encode("pal75bars=s=1280x720,drawbox=w=160:color=0xbfbfbf:t=fill", 5, options="-colorspace bt709")
     for name, change in HABITS.items():
         anna = meeting.present([change(frame) for frame in frames], matrix=6)

@@ -43,7 +43,7 @@ def play_on_arm64(lab, debian):
     # The emulated processor is too slow for OpenGL, and for a large picture.
     board.run("echo YOKE_SCREEN_OPTIONS=--mpv vo=drm >/etc/default/yoke-screen")
     board.run("journalctl --follow >journal.log &")
-    board.run("yoke add source pattern --from test --size 320x180 --frame-rate 5 --encrypt")
+    board.run("yoke add source pattern --from test --size 320x180 --frame-rate 5")
     board.run("yoke add screen tv")
     board.run("yoke pair tv pattern --wait active --timeout 60")
     seen = set()

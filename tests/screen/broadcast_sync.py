@@ -83,7 +83,7 @@ def test_flash_and_beep_stay_together_through_a_busy_scene(lab):
     tv = Tv(lab, 60, sound_card.IDEAL)
     tv.play(RED)
     sender, url = serve(lab, stream)
-    node = case.encoder(lab, media=MEDIA, driver={"type": "igmp", "source": url})
+    node = case.encoder(lab, media=MEDIA, driver={"type": "igmp", "source": url, "encrypt": False})
     node.wait_state("active")
     for scene, end in (("before", BUSY_FROM_S), ("in", BUSY_UNTIL_S), ("after", END_S)):
         sender.wait_until(end)

@@ -84,7 +84,7 @@ def test_a_desktop_is_sent(lab):
     Source(lab, BLUE, make_picture(lab.dir / "blue.ts", "blue"))
     screen.play(BLUE)
     screen.eye.wait("blue")
-    encoder = case.encoder(lab, media=MEDIA, driver=source("desktop"), start=False).start(env={"DISPLAY": screen.display})
+    encoder = case.encoder(lab, media=MEDIA, driver=source("desktop", encrypt=False), start=False).start(env={"DISPLAY": screen.display})
     encoder.wait_state("active")
     red, green, blue = colour_of(lab.host("viewer"), RED)
     case.true(blue > 200 > 50 > max(red, green), f"the colour that comes is {red, green, blue}")
@@ -97,7 +97,7 @@ def test_a_desktop_is_sent_again_when_its_x_server_returns(lab):
     screen = Screen(lab)
     Source(lab, BLUE, make_picture(lab.dir / "blue.ts", "blue"))
     screen.play(BLUE)
-    encoder = case.encoder(lab, media=MEDIA, driver=source("desktop"), start=False).start(env={"DISPLAY": screen.display})
+    encoder = case.encoder(lab, media=MEDIA, driver=source("desktop", encrypt=False), start=False).start(env={"DISPLAY": screen.display})
     encoder.wait_state("active")
     screen.server.kill()
     screen.server.wait()
@@ -127,7 +127,7 @@ def test_a_film_whose_pictures_change_their_shape_is_sent_to_its_end(lab):
              for number, (colour, size) in enumerate((("red", "640x160"), ("red", "160x640"), ("blue", f"{WIDTH}x{HEIGHT}")))]
     film = lab.dir / "film.ts"
     film.write_bytes(b"".join(part.read_bytes() for part in parts))
-    encoder = case.encoder(lab, media=MEDIA, driver=source(f"file:{film}"))
+    encoder = case.encoder(lab, media=MEDIA, driver=source(f"file:{film}", encrypt=False))
     encoder.wait_state("active")
     viewer = lab.host("viewer")
     wait_for("the last part", lambda: colour_of(viewer, RED)[2] > 200, explain=encoder.process.log)
@@ -162,7 +162,8 @@ def test_a_switch_does_not_wait_for_the_rhythm_of_the_encoder(lab):
     decoder = case.decoder(lab, "screen-1", screen.host, driver={"type": "igmp", "interface": "eth0", "player": "screen"})
     for group, colour in COLOURS.items():
         film = make_picture(lab.dir / f"{colour}.ts", colour)
-        case.encoder(lab, colour, media={"group": group, "port": PORT}, driver=source(f"file:{film}", cache_mb=0)).wait_state("active")
+        driver = source(f"file:{film}", cache_mb=0, encrypt=False)
+        case.encoder(lab, colour, media={"group": group, "port": PORT}, driver=driver).wait_state("active")
     tap = lab.host("tap")
     keys = {colour: Keys(tap, group) for group, colour in COLOURS.items()}
     case.pair(decoder, "screen-1", "blue")

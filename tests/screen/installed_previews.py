@@ -16,7 +16,7 @@ def check_service(box):
         "the socket after the installation",
     )
     true(not is_running(box), "the service runs before anybody asked")
-    box.run("yoke add source pattern --from test --stream 239.10.0.9:5004")
+    box.run("yoke add source pattern --from test --stream 239.10.0.9:5004 --plain")
     client = Client(box.root / "run/yoke-preview.sock")
     client.picture(client.ask("239.10.0.9", 5004, interface="eth0"), "through the unit")
     equal(box.run("ps -o user:20= -C yoke-preview").split(), ["yoke-preview"], "the service's user")

@@ -20,7 +20,7 @@ def check_service(lab: Lab, box: machine.Machine) -> None:
     equal(box.run("stat -c '%G %a' /run/yoke-web.sock"), "yoke 660\n", "the socket")
     equal(box.run(UNITS), "", "browsers before there is a source")
     added = box.type(
-        f"yoke add source board --from - --token --size 320x180 --stream {RED}:{PORT}",
+        f"yoke add source board --from - --token --size 320x180 --stream {RED}:{PORT} --plain",
         pasted=f"page:{site.url}/s3cret\nt0ken-s3cret\n",
     )
     true(added.exit in (0, 75), f"added, though perhaps not yet loaded: {added!r}")

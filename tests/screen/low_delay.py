@@ -130,7 +130,7 @@ def test_lost_silence_is_repaired(lab):
 
 def test_heavy_loss_makes_no_noise_and_the_sound_recovers(lab):
     """The sound card logs a beep for any sample of twice the tone's level."""
-    start_card(lab)
+    start_card(lab, encrypt=False)
     tv = Tv(lab, 60, IDEAL)
     tv.play(RED)
     tv.wait_fact("sound", lambda facts: facts["sound"] == "on")
@@ -147,7 +147,7 @@ def test_heavy_loss_makes_no_noise_and_the_sound_recovers(lab):
 
 
 def test_an_encrypted_source_alternates_with_aac_and_a_fallback(lab):
-    card, film = start_card(lab, encrypt=True), encode(lab, BLUE, "blue")
+    card, film = start_card(lab, encrypt=True), encode(lab, BLUE, "blue", encrypt=False)
     tv = Television(lab, has_agent=True)
     for node, colour, hertz in (("enc", "red", TONES[2]), ("blue", "blue", FILM_HZ)) * 2:
         case.pair(tv.agent, ID, node)
@@ -166,7 +166,7 @@ def test_an_encrypted_source_alternates_with_aac_and_a_fallback(lab):
 
 
 def test_volume_and_preview(lab):
-    start_card(lab)
+    start_card(lab, encrypt=False)
     screen = Speaker(lab, has_agent=True, options=["audio-format=float"])
     decoder = case.decoder(lab, ID, screen.host, driver=DRIVER)
     case.pair(decoder, ID, "enc")
@@ -189,7 +189,7 @@ def test_drifting_clocks_keep_the_sound_with_the_picture(lab):
 def expect_released_player(lab, commit):
     tv = old_screen(lab, commit, Television)
     tv.play(RED)
-    start_card(lab)
+    start_card(lab, encrypt=False)
     tv.eye.wait("red")
     tv.expect_tone(TONES[2])
     case.true("s302m" in tv.log.read_text(), "the player takes the uncompressed track")

@@ -349,7 +349,7 @@ def test_the_folder_of_key_and_state_stays_unreadable(lab):
     (lab.agent_dir / "private.png").write_bytes(image("blue"))
     (folder / "link.png").symlink_to(lab.agent_dir / "private.png")
     (folder / "show.png").write_bytes(image("red"))
-    encoder = case.encoder(lab, media=MEDIA, driver=driver(f"file:{folder}", frame_rate=5))
+    encoder = case.encoder(lab, media=MEDIA, driver=driver(f"file:{folder}", frame_rate=5, encrypt=False))
     encoder.wait_state("active")
     encoder.process.wait_log("link.png: blocked by the sandbox")
     (folder / ".new").write_bytes(image("lime"))

@@ -49,9 +49,9 @@ def run_add(box, line):
     return start_node(box, words[2])
 
 
-def start_film(lab, network, node_id, colour, media):
+def start_film(lab, network, node_id, colour, media, **members):
     film = make_picture(lab.dir / f"{node_id}.ts", colour, "-an", seconds=2)
-    driver = {"type": "igmp", "interface": "eth0", "source": f"file:{film}", "size": "320x180"}
+    driver = {"type": "igmp", "interface": "eth0", "source": f"file:{film}", "size": "320x180", **members}
     return case.encoder(lab, node_id, network.host(node_id), media=media, driver=driver)
 
 
@@ -133,8 +133,8 @@ def test_an_srt_tie_line_carries_a_picture_and_is_switched_like_a_screen(lab):
     add, start = manual.blocks(PAGE, "An SRT tie line")
     receiver = run_add(joined_box(lab, campus["hall-1"], "receiver"), add)
     screen, tv = start_screen(lab, campus["hall-1"])
-    start_film(lab, campus["centre"], "stage", "red", case.MEDIA)
-    start_film(lab, campus["centre"], "news", "blue", case.OTHER_MEDIA)
+    start_film(lab, campus["centre"], "stage", "red", case.MEDIA, encrypt=False)
+    start_film(lab, campus["centre"], "news", "blue", case.OTHER_MEDIA, encrypt=False)
     box = joined_box(lab, campus["centre"], "sender")
     box.write("to-hall.json", json.loads(manual.blocks(PAGE, "An SRT tie line", "json")[0]))
     commission, pair = (shlex.split(line)[1:] for line in start.splitlines() if line.startswith("yoke "))

@@ -466,7 +466,7 @@ def start_prepared(lab, name, path, group=RED, count=1, **members):
 @case.light
 def test_the_agent_places_the_cache_and_removes_it_when_it_is_off(lab):
     path = video(lab.dir / "red.mp4", "red")
-    encoder = start_prepared(lab, "enc", path)
+    encoder = start_prepared(lab, "enc", path, encrypt=False)
     with join(lab.host("tap"), RED) as tap:
         wait_for("a stored frame", lambda: is_stored(tap.recv(2000)[-188:]))
     encoder.stop()
@@ -507,9 +507,8 @@ def test_switches_between_prepared_and_encrypted_sources_are_never_black(lab):
 
 def test_a_screen_recovers_from_a_burst_of_loss_and_a_bad_cable(lab):
     """A prepared video answers no request, so its own keyframes must do."""
-    start_prepared(
-        lab, "enc", make_picture(lab.dir / "red.ts", "red", "-vf", "noise=alls=20:allf=t", seconds=2), kbits_per_s=4000
-    )
+    film = make_picture(lab.dir / "red.ts", "red", "-vf", "noise=alls=20:allf=t", seconds=2)
+    start_prepared(lab, "enc", film, kbits_per_s=4000, encrypt=False)
     screen = Screen(lab, has_agent=True)
     decoder = case.decoder(lab, "screen-1", screen.host, driver=DRIVER)
     case.pair(decoder, "screen-1", "enc")
@@ -550,7 +549,7 @@ def test_a_screen_of_0_3_0_shows_a_mixed_folder(lab):
     make_picture(folder / "3.ts", "red", seconds=1)
     ffmpeg(solid("blue", 1), folder / "4.gif")
     screen = repair.old_screen(lab, "c2f19f27")
-    start_prepared(lab, "enc", folder, count=2, seconds=1)
+    start_prepared(lab, "enc", folder, count=2, seconds=1, encrypt=False)
     screen.play(RED)
     start = screen.eye.wait("red")
     wait_for("two loops", lambda: len(screen.eye.seen_since(start)) > 8)
@@ -565,7 +564,7 @@ def test_a_screen_of_0_3_0_shows_a_mixed_folder(lab):
 @case.light
 def test_a_prepared_source_has_a_preview(lab):
     rig = Rig(lab)
-    start_prepared(lab, "enc", video(lab.dir / "red.mp4", "red"))
+    start_prepared(lab, "enc", video(lab.dir / "red.mp4", "red"), encrypt=False)
     rig.client.picture(rig.client.ask(MEDIA["group"], PORT), "a prepared video").expect(
         160, 90, (255, 0, 0), "a prepared video"
     )

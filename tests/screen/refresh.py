@@ -32,7 +32,7 @@ class Room:
 
     def send(self, **members):
         need_encoder()
-        driver = source("capture:/dev/video0", frame_rate=round(self.stick.rate), **members)
+        driver = source("capture:/dev/video0", frame_rate=round(self.stick.rate), encrypt=False, **members)
         self.encoder = case.encoder(self.lab, host=self.stick.host, media=MEDIA, driver=driver, start=False).start(
             env=self.stick.env
         )
@@ -240,7 +240,9 @@ def test_a_sound_card_with_a_long_latency_raises_the_hold(lab):
 def test_sound_is_sent_in_the_pauses_of_a_large_frame(lab):
     need_encoder()
     stick, tap, kinds = Stick(lab.host("enc"), "640x360", 10), join(lab.host("tap"), RED), []
-    driver = source("capture:/dev/video0", size="640x360", frame_rate=10, kbits_per_s=20000, audio="default")
+    driver = source(
+        "capture:/dev/video0", size="640x360", frame_rate=10, kbits_per_s=20000, audio="default", encrypt=False
+    )
     case.encoder(lab, host=stick.host, media=MEDIA, driver=driver, start=False).start(env=stick.env)
     tap.setblocking(False)
 

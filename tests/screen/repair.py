@@ -57,8 +57,12 @@ def test_lost_datagrams_are_repaired_and_counted(lab, **members):
     case.true("packet-loss" not in found["faults"], f"repaired loss is no fault: {found}")
 
 
+def test_lost_datagrams_of_a_plain_source_are_repaired(lab):
+    test_lost_datagrams_are_repaired_and_counted(lab, encrypt=False)
+
+
 def test_a_firewall_that_blocks_repair_data_costs_only_the_repair(lab):
-    screen, decoder = start_screen(lab)
+    screen, decoder = start_screen(lab, encrypt=False)
     drop(screen.host, REPAIR_MATCH)
     wait_for(
         "300 blocked datagrams",
@@ -70,7 +74,7 @@ def test_a_firewall_that_blocks_repair_data_costs_only_the_repair(lab):
 
 
 def test_a_burst_of_loss_gets_a_keyframe_and_the_screen_stays_active(lab):
-    screen, decoder = start_screen(lab, **LIVE)
+    screen, decoder = start_screen(lab, encrypt=False, **LIVE)
     keys = Keys(lab.host("tap"), RED)
     wait_for("the regular keyframes", lambda: len(keys.times) > 1 and keys.times[-1] - keys.times[-2] > 4.5)
     regular, logged = keys.times[-1], len(decoder.process.log())
@@ -82,7 +86,7 @@ def test_a_burst_of_loss_gets_a_keyframe_and_the_screen_stays_active(lab):
 
 
 def test_a_screen_with_a_bad_cable_causes_few_keyframes(lab):
-    screen, _ = start_screen(lab, **LIVE)
+    screen, _ = start_screen(lab, encrypt=False, **LIVE)
     keys = Keys(lab.host("tap"), RED)
     screen.host.lose(15, PORT)
     wait_for("eight keyframes", lambda: len(keys.times) >= 8)
@@ -101,7 +105,7 @@ def old_screen(lab, commit, kind=Screen, **options):
 
 
 def test_the_player_of_0_1_0_shows_the_stream(lab):
-    start_encoder(lab)
+    start_encoder(lab, encrypt=False)
     screen = old_screen(lab, "9424c83")
     screen.play(RED)
     screen.eye.wait("red")
@@ -114,7 +118,7 @@ def test_the_player_of_0_1_0_shows_the_stream(lab):
 
 
 def test_ffplay_shows_the_stream(lab):
-    start_encoder(lab)
+    start_encoder(lab, encrypt=False)
     screen = Screen(lab, has_agent=True)
     player = screen.host.spawn(
         "ffplay",
@@ -138,7 +142,7 @@ def test_ffplay_shows_the_stream(lab):
 
 def test_vlc_decodes_the_stream(lab):
     case.need_program("vlc")
-    start_encoder(lab)
+    start_encoder(lab, encrypt=False)
     host, folder = lab.host("vlc"), lab.dir / "vlc"
     lab.dir.chmod(0o711)
     folder.mkdir()

@@ -77,7 +77,7 @@ def test_a_resting_screen_keeps_its_state_and_returns_with_sound(lab: Lab) -> No
 @case.light
 def test_a_resting_screen_reports_a_dead_source_and_rests_on_its_fallback(lab: Lab) -> None:
     red = send(lab, RED, "red")
-    encode(lab, BLUE, "blue")
+    encode(lab, BLUE, "blue", encrypt=False)
     keys = Keys(lab.host("tap"), BLUE)
     venue = Venue(lab)
     change(venue.decoder, "power=off")

@@ -243,7 +243,7 @@ def test_a_resting_screen_repairs_loss_and_notices_a_frozen_encoder(lab: Lab) ->
 
 def test_a_resting_image_has_a_preview(lab: Lab) -> None:
     rig, ends = Rig(lab), FrameEnds(lab.host("tap"))
-    start_encoder(lab, f"file:{make_slides(lab)}/red.png")
+    start_encoder(lab, f"file:{make_slides(lab)}/red.png", encrypt=False)
     wait_rest(lambda: [at for at, _ in ends.frames])
     rig.client.picture(rig.client.ask(RED, PORT), "a preview").expect(100, 100, (255, 0, 0), "the image")
 
@@ -278,19 +278,19 @@ def watch_two_releases(lab: Lab, change_to: Callable[[str], None]) -> None:
 
 def test_players_of_two_releases_show_a_resting_desktop(lab: Lab) -> None:
     desktop = Desktop(lab)
-    start_encoder(lab, "desktop", {"DISPLAY": desktop.display}, frame_rate=30)
+    start_encoder(lab, "desktop", {"DISPLAY": desktop.display}, frame_rate=30, encrypt=False)
     watch_two_releases(lab, lambda color: desktop.run("xsetroot", "-solid", color))
 
 
 def test_players_of_two_releases_show_slides(lab: Lab) -> None:
-    start_encoder(lab, f"file:{make_slides(lab)}", frame_rate=30, seconds=6)
+    start_encoder(lab, f"file:{make_slides(lab)}", frame_rate=30, seconds=6, encrypt=False)
     watch_two_releases(lab, lambda _: None)
 
 
 def test_ffplay_and_vlc_follow_a_resting_desktop(lab: Lab) -> None:
     case.need_program("vlc")
     desktop, folder = Desktop(lab), lab.dir / "vlc"
-    start_encoder(lab, "desktop", {"DISPLAY": desktop.display}, frame_rate=30)
+    start_encoder(lab, "desktop", {"DISPLAY": desktop.display}, frame_rate=30, encrypt=False)
     screen = Screen(lab)  # after the encoder has connected, because its X server takes the same display number
     ends, frames = FrameEnds(lab.host("tap")), folder / "frames"
     folder.mkdir()

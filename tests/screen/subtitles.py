@@ -265,9 +265,10 @@ def two_languages(lab, name="blue"):
     )
 
 
-def encode(lab, path, group):
+def encode(lab, path, group, **members):
     need_encoder()
-    case.encoder(lab, "film", driver=driver(f"file:{path}", frame_rate=25), media={"group": group, "port": PORT})
+    settings = driver(f"file:{path}", frame_rate=25, **members)
+    case.encoder(lab, "film", driver=settings, media={"group": group, "port": PORT})
 
 
 def test_the_setting_holds_across_switches_and_restarts(lab):
@@ -296,7 +297,7 @@ def test_the_setting_holds_across_switches_and_restarts(lab):
 def test_cea_608_is_shown_from_each_codec_and_after_encoding(lab):
     Source(lab, RED, hello(lab, "red", codec="hevc"))
     Source(lab, BLUE, hello(lab, "blue", options="-c:v mpeg2video -bf 2 -q:v 2"))
-    encode(lab, hello(lab, "red"), "239.10.0.7")
+    encode(lab, hello(lab, "red"), "239.10.0.7", encrypt=False)
     host = lab.host("enc")
     relay = Relay(host, f"{WebServer(host).url}/{hello(lab, 'blue').name}")
     screen = Screen(lab)
@@ -399,7 +400,7 @@ def test_a_screen_of_0_2_0_plays_streams_with_subtitles(lab):
         [blu_ray(lab.dir / "s.sup", (WIDTH, HEIGHT), HIGH, 0, 2)],
         "-c:s copy -disposition:s forced",
     )
-    encode(lab, folder, RED)
+    encode(lab, folder, RED, encrypt=False)
     unpacked = lab.dir / "release"
     release = next(found.name for found in history.recorded() if found.name.startswith("0511038b"))
     command(["dpkg-deb", "-x", next(history.build(release).glob("yoke-screen_*.deb")), unpacked])

@@ -47,7 +47,7 @@ def test_a_live_frame_is_shown_before_the_next_one_arrives(lab):
     need_encoder()
     case.need_program("xsetroot")
     desktop, screen = Desktop(lab), Tv(lab)
-    start_encoder(lab, "desktop", {"DISPLAY": desktop.display}, frame_rate=1)
+    start_encoder(lab, "desktop", {"DISPLAY": desktop.display}, frame_rate=1, encrypt=False)
     ends = FrameEnds(lab.host("tap"))
     screen.play(RED)
     found = screen.wait_fact("a picture", lambda facts: facts["picture_ms"] > 0)
@@ -91,7 +91,7 @@ def test_frames_over_200_kib_are_shown_whole(lab):
         ],
         check=True,
     )
-    start_encoder(lab, f"file:{film}", size="1280x720", frame_rate=2, kbits_per_s=20000)
+    start_encoder(lab, f"file:{film}", size="1280x720", frame_rate=2, kbits_per_s=20000, encrypt=False)
     ends, screen = FrameEnds(lab.host("tap")), Tv(lab)
     screen.play(RED)
     screen.eye.wait("red")
@@ -153,7 +153,7 @@ def test_screens_with_and_without_a_sound_card_show_b_frames_in_step(lab):
 
 def test_screens_show_the_encoders_stream_in_step(lab):
     need_encoder()
-    start_encoder(lab, f"file:{make_slow_bar(lab.dir / 'red.ts')}", frame_rate=25)
+    start_encoder(lab, f"file:{make_slow_bar(lab.dir / 'red.ts')}", frame_rate=25, encrypt=False)
     stay_in_step(lab, "ao=null")
 
 

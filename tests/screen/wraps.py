@@ -84,7 +84,7 @@ def pass_wrap(screen: LoggingScreen, shifter: Shifter) -> None:
 
 def test_our_encoder_plays_through_a_wrap(lab: Lab) -> None:
     screen, shifter = prepare(lab)
-    encode(lab, BLUE, "red")
+    encode(lab, BLUE, "red", encrypt=False)
     pass_wrap(screen, shifter)
 
 
