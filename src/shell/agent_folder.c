@@ -181,16 +181,37 @@ static void adopt(struct yk_agent_node *node, const struct yk_config *config)
     }
 }
 
+/* A majority cannot open the other nodes, nor those whose files could not be read. */
+static bool check_all_open(const struct yk_agent *agent, const struct fresh_files *fresh,
+                           struct yk_refusal *why)
+{
+    size_t i = 0; /* both lists have the same order */
+
+    for (const struct yk_agent_node *node = agent->nodes; node != NULL; node = node->next, i++) {
+        if (i == fresh->count || fresh->nodes[i] != node ||
+            fresh->configs[i]->key_choice != YK_KEY_CHOICE_OPEN) {
+            return yk_refuse(why, YK_EXIT_CONFIG,
+                             "%s: psk_file: not null, but other nodes in the folder would drop "
+                             "the key that all share; make them agree",
+                             node->reload.path);
+        }
+    }
+    return true;
+}
+
 static bool reload_running(struct yk_agent *agent, const struct fresh_files *fresh,
                            struct yk_refusal *why)
 {
     const struct yk_config *shared;
+    bool is_opening;
 
     if (fresh->count == 0) {
         return yk_refuse(why, YK_EXIT_CONFIG, "no running node has a valid file");
     }
     shared = yk_config_majority((const struct yk_config *const *)fresh->configs, fresh->count);
-    if (!yk_reload_keys(shared, agent->args->auth, why)) {
+    is_opening = agent->args->auth->key.set && shared->key_choice == YK_KEY_CHOICE_OPEN;
+    if ((is_opening && !check_all_open(agent, fresh, why)) ||
+        !yk_reload_keys(shared, agent->args->auth, why)) {
         return false;
     }
     yk_filter_forget_frames(&agent->sharing->filter);

@@ -142,6 +142,11 @@ bool yk_reload_keys(const struct yk_config *config, struct yk_auth *auth, struct
 {
     struct yk_auth fresh;
 
+    if (auth->key.set && config->key_choice == YK_KEY_CHOICE_NONE) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "psk_file: missing, but this agent has a site key; restore the member in "
+                         "the node's file or in " YK_SITE_FILE "; " YK_OPEN_REMEDY);
+    }
     if (!yk_config_load_keys(config, &fresh, warn, why)) {
         return false;
     }

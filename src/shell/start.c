@@ -204,14 +204,17 @@ static int check(const struct yk_config *config, const char *path, const struct 
     return YK_EXIT_OK;
 }
 
-int yk_start_commission(const struct yk_config *config)
+int yk_start_commission(const struct yk_config *config, const char *path)
 {
     char line[YK_REFUSAL_MAX];
     struct yk_refusal why;
     bool made;
 
     yk_owner_begin();
-    made = yk_statefile_commission(config->state_file, &why);
+    /* Scripts rely on the status for an existing state file, so that refusal comes first. */
+    made =
+        (yk_file_is_there(config->state_file) || yk_config_check_key_choice(config, path, &why)) &&
+        yk_statefile_commission(config->state_file, &why);
     yk_owner_end();
     if (!made) {
         return refuse(&why);
@@ -322,11 +325,13 @@ int yk_start(const struct yk_start_options *options)
     if (!yk_config_load(&config, options->config, YK_SITE_FILE, &why)) {
         return refuse(&why);
     }
-    yk_start_warn_if_open(&config);
+    if (!options->commission || config.key_choice != YK_KEY_CHOICE_NONE) { /* else it is refused */
+        yk_start_warn_if_open(&config);
+    }
     warn_of_exposed_password(&config, options->config);
     yk_legacy_warn_others(&config.legacy, yk_start_print_error);
-    status =
-        options->commission ? yk_start_commission(&config) : start_configured(&config, options);
+    status = options->commission ? yk_start_commission(&config, options->config)
+                                 : start_configured(&config, options);
     yk_config_fini(&config);
     return status;
 }

@@ -33,4 +33,4 @@ void yk_start_check_host(const struct yk_config *config);
 bool yk_start_has_device(const struct yk_config *config);
 bool yk_start_check_device(const struct yk_config *config, struct yk_refusal *why);
 /* Returns the exit status. */
-int yk_start_commission(const struct yk_config *config);
+int yk_start_commission(const struct yk_config *config, const char *path);

@@ -86,7 +86,7 @@ static int commission(const struct yk_node_set *set)
         is_new = file->phase == YK_NODE_FILE_LOADED && !yk_file_is_there(file->config->state_file);
         yk_owner_end();
         if (is_new) {
-            int result = yk_start_commission(file->config);
+            int result = yk_start_commission(file->config, file->path);
 
             status = status != YK_EXIT_OK ? status : result;
         }

@@ -207,7 +207,7 @@ def test_the_devices_are_withdrawn_while_usbipd_runs_or_the_key_is_missing(build
     desk.run(f"kill {daemon}")
     usb.wait_ports(building.screen, 1)
     seat.stop()
-    del devices.config["psk_file"]
+    devices.config["psk_file"] = None
     devices.configure()
     desk.run(f"kill -HUP {devices.process}")
     desk.wait_for("the keyboard is unbound", f"[ ! -e {usb.HOST_DRIVER}/{KEYBOARD_ID} ]")

@@ -115,6 +115,7 @@ class Agent:
             "state_file": str(self.state_file),
             "driver": driver or {"type": "null"},
             "log_level": "debug",
+            "psk_file": None,
         }
         if psk:
             self.key_file = key_file(host.lab.agent_dir)

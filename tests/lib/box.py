@@ -38,3 +38,8 @@ class Box:
         made.config = {"node": {"role": role, "kind": "hdmi"}, "driver": DRIVER, **more}
         self.write(f"{node_id}.json", made.config)
         return made
+
+    def former_open_node(self, node_id):
+        """A screen that 0.9.0 has commissioned without a psk_file."""
+        self.node(node_id, "consumer", psk_file=None).commission()
+        return self.node(node_id, "consumer")

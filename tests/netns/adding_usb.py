@@ -156,7 +156,7 @@ def test_encryption_needs_a_key_and_excludes_plain_sources(lab):
     configure(box, "old", busids=["1-1"], encrypt=True)
     refused(source(box, "a", "--socket", "1-2", "--plain"), 78, "old is encrypted", "omit --plain")
     refused(source(box, "a", "--socket", "1-2", "--plain", "--encrypt"), 64, "cannot be combined")
-    box.write("site.json", {"network": {"interface": "eth0"}})
+    box.write("site.json", {"network": {"interface": "eth0"}, "psk_file": None})
     refused(source(box, "a", "--socket", "1-2", "--encrypt"), 78, "no key")
 
 

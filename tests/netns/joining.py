@@ -74,7 +74,7 @@ def test_a_host_in_no_common_network_is_asked_for_the_interface(lab):
 def test_a_node_without_a_key_keeps_its_host_from_joining(lab):
     token = inviting(lab)[1]
     two = Box(lab, "two")
-    made = two.node("screen-1", "consumer").start()
+    made = two.former_open_node("screen-1").start()
     refused(two.yoke("join", token), 78, "/etc/yoke/screen-1.json", "psk_file")
     refused(two.yoke("keygen"), 78, "/etc/yoke/screen-1.json", "psk_file")
     equal(files(two), {"screen-1.json": "0o644"}, "nothing was made")

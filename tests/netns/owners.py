@@ -85,7 +85,7 @@ def test_root_opens_for_the_owner_only_what_he_may_open(lab):
     os.chown(dec.key_file, 0, 0)
     for result in (case.run_agent(dec), case.run_agent(dec, "--check"), dec.yoke("list")):
         refused(result, 78, dec.key_file, "Permission denied", "chown -h")  # it may be his link to any file
-    dec.config.pop("psk_file")
+    dec.config["psk_file"] = None
     dec.write_config()
     os.chown(dec.state_file, 0, 0)
     refused(case.run_agent(dec), 78, dec.state_file, "Permission denied", "chown")

@@ -1,5 +1,6 @@
 """Each test causes a refusal, follows its advice, and finds that the site works and nothing is lost."""
 
+import json
 import os
 import re
 import shutil
@@ -80,8 +81,10 @@ def test_checking_a_copy_of_a_node_file_leaves_the_services_their_files(lab: Lab
     for path in (home, home / "tv.json"):
         os.chown(path, OTHER_USER, OTHER_USER)
 
-    refusal = box.yoke("agent", "--config", "/run/home/tv.json", "--check")
-    refused(refusal, 78, "/var/lib/yoke/tv.json", "check a copy in /root", "only if no service needs")
+    check = ("agent", "--config", "/run/home/tv.json", "--check")
+    refused(box.yoke(*check), 78, "psk_file: missing", "another user's node", "use this file in that folder")
+    (home / "tv.json").write_text(json.dumps({**screen.config, "psk_file": None}))
+    refused(box.yoke(*check), 78, "/var/lib/yoke/tv.json", "check a copy in /root", "only if no service needs")
     box.host.run(["install", "-D", "-m", "600", "/run/home/tv.json", "/run/root/tv.json"])
     exits(box.yoke("agent", "--config", "/run/root/tv.json", "--check"), 0, "the check in root's directory")
     refused(box.yoke("keygen"), 73, "this host has a site", "applies to the node files in /etc/yoke")

@@ -220,7 +220,7 @@ def test_a_key_rotation_keeps_the_picture_and_no_key_stops_it(lab: Lab) -> None:
     site.wait_playing()
     case.equal(site.eye.seen_since(site.start), ["red"], "colours")
 
-    del site.encoder.config["psk_file"]
+    site.encoder.config["psk_file"] = None
     reload(site.encoder)
     site.encoder.wait_status("the reason", lambda status: "needs a site key" in str(status["self"]))
     repair.wait_stream(site.decoder, "the end of the stream", lambda stream: not stream["arrives"])

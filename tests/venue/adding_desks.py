@@ -265,5 +265,5 @@ def test_a_computers_output_suits_its_picture(lab: Lab) -> None:
     true(
         "tv-input" not in exits(host.run("remove tv --dry-run"), 0, "remove").out, "a node with another driver is kept"
     )
-    host.box.write("site.json", {"network": {"interface": "eth0"}})
+    host.box.write("site.json", {"network": {"interface": "eth0"}, "psk_file": None})
     true("always encrypted" in exits(host.run("add computer pc"), 78, "a site without a key").err, "its cause")

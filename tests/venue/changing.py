@@ -230,7 +230,7 @@ def test_only_our_encoder_in_a_site_with_a_key_encrypts(lab: Lab) -> None:
     ):
         equal(host.changed(*words.split())["driver"].get("encrypt"), is_encrypted, words)
     true('"encrypt" does not apply' in exits(host.change("--reset", "from"), 0, "an external stream").err, "a warning")
-    host.write("site.json", {"network": {"interface": "eth0"}})
+    host.write("site.json", {"network": {"interface": "eth0"}, "psk_file": None})
     refused(host.change("--from", "test", "--encrypt"), 78, "no key")
 
 

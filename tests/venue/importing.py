@@ -297,6 +297,7 @@ def test_open_nodes_in_the_folder_do_not_get_a_key_by_surprise(lab: Lab) -> None
     server = Installer(lab, has_key=False)
     (server.box.etc / "appliances").mkdir()
     server.box.write("appliances/tv.json", {"node": {"role": "consumer", "kind": "hdmi"}, "driver": {"type": "null"}})
+    (server.box.state / "tv.json").write_bytes(agent.state_text())
     refused(server.yoke("keygen"), 78, "appliances/tv.json", "psk_file")
 
 

@@ -284,6 +284,32 @@ static bool set_all(struct yk_config *config, json_t *root, struct yk_refusal *w
            yk_config_set_media(config, json_object_get(root, "media"), why);
 }
 
+/* The host has joined a site, so a node that names no key was forgotten, or has lost `site`. */
+static bool check_host_key(const struct yk_config *config, const char *path, const char *site,
+                           struct yk_refusal *why)
+{
+    char key[YK_PATH_MAX];
+
+    if (config->key_choice != YK_KEY_CHOICE_NONE || site == NULL) {
+        return true;
+    }
+    snprintf(key, sizeof key, "%.*s" YK_SITE_KEY_NAME, (int)(yk_file_base(site) - site), site);
+    if (!yk_file_is_there(key)) {
+        return true;
+    }
+    if (config->has_foreign_site) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "%s: psk_file: missing, and %s does not apply to another user's node; "
+                         "use this file in that folder, or set psk_file to this user's own copy of "
+                         "the site key; " YK_OPEN_REMEDY,
+                         path, site);
+    }
+    return yk_refuse(why, YK_EXIT_CONFIG,
+                     "%s: psk_file: missing, although this host has a site key; add \"psk_file\": "
+                     "\"%s\" to this file or to %s; " YK_OPEN_REMEDY,
+                     path, key, site);
+}
+
 bool yk_config_load(struct yk_config *config, const char *path, const char *site,
                     struct yk_refusal *why)
 {
@@ -306,7 +332,8 @@ bool yk_config_parse(struct yk_config *config, json_t *root, const char *path, c
     config->document = root;
     yk_config_add_own(root, path);
     ok = yk_config_add_site(config, root, site, why) &&
-         (set_all(config, root, why) || yk_config_refuse_in(path, why));
+         (set_all(config, root, why) || yk_config_refuse_in(path, why)) &&
+         check_host_key(config, path, site, why);
     if (!ok) {
         yk_config_fini(config);
     }

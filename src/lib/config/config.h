@@ -22,6 +22,15 @@
 #define YK_STATE_DIRECTORY "/var/lib/yoke"
 #define YK_CONTROL_FILE "/etc/yoke/control.json"
 #define YK_SITE_FILE "/etc/yoke/site.json" /* network and key of all agents and tools of a host */
+#define YK_SITE_KEY_NAME "site.psk"        /* in the folder of that file */
+#define YK_OPEN_REMEDY "use \"psk_file\": null only if anyone on the network may switch screens"
+
+/* What "psk_file" says, in the node's file or else in the site's. */
+enum yk_key_choice {
+    YK_KEY_CHOICE_NONE, /* neither has the member */
+    YK_KEY_CHOICE_OPEN, /* null */
+    YK_KEY_CHOICE_FILE,
+};
 
 struct yk_config {
     struct yk_driver_facts site; /* role, kind, node_id (points to id.text), control_group */
@@ -31,8 +40,10 @@ struct yk_config {
     char media_interface[IF_NAMESIZE]; /* "driver.interface", only for tools; "": none */
     char psk_file[YK_PATH_MAX];        /* "": open mode, without a key */
     char psk_file_next[YK_PATH_MAX];   /* "": no second key */
+    enum yk_key_choice key_choice;
     /* The site's file, when interface or key come from there; else NULL. */
     const char *interface_from, *key_from;
+    bool has_foreign_site; /* the site's file is there, but does not apply to this file's owner */
     char state_file[YK_PATH_MAX];
     char status_socket[YK_PATH_MAX];
     bool status_socket_given; /* false: the default path, YK_STATUS_DIRECTORY, id and ".sock" */
@@ -53,9 +64,10 @@ struct yk_config {
 };
 
 /* Reads and checks the whole file, including the driver's part and the media. What it leaves out
- * comes from `site`, a file like YK_SITE_FILE that need not exist; NULL: from none. Each refusal
- * names the file, the member, its value and the remedy. After a success only, `config` must be
- * released with yk_config_fini. */
+ * comes from `site`, a file like YK_SITE_FILE that need not exist; NULL: from none. If there is a
+ * key beside `site`, one of the two files must have "psk_file". Each refusal names the file, the
+ * member, its value and the remedy. After a success only, `config` must be released with
+ * yk_config_fini. */
 bool yk_config_load(struct yk_config *config, const char *path, const char *site,
                     struct yk_refusal *why);
 /* The same for a document that is to become that file. `root` belongs to `config` from now on. */
@@ -73,6 +85,11 @@ bool yk_config_is_standalone(void);
  * path; there is no default. */
 bool yk_config_load_network(struct yk_config *config, const char *path, const char *site,
                             struct yk_refusal *why);
+
+/* Refuses to commission a node that would be open although nobody chose that. `path` is the file
+ * that the refusal names. */
+bool yk_config_check_key_choice(const struct yk_config *config, const char *path,
+                                struct yk_refusal *why);
 
 /* Loads the keys that the configuration names, like yk_key_load. */
 bool yk_config_load_keys(const struct yk_config *config, struct yk_auth *auth,

@@ -217,10 +217,14 @@ bool yk_config_set_path(const json_t *root, const char *name, size_t most, char 
 
 bool yk_config_set_keys(struct yk_config *config, const json_t *root, struct yk_refusal *why)
 {
-    bool open = json_is_null(json_object_get(root, "psk_file"));
+    const json_t *member = json_object_get(root, "psk_file");
 
+    config->key_choice = member == NULL         ? YK_KEY_CHOICE_NONE
+                         : json_is_null(member) ? YK_KEY_CHOICE_OPEN
+                                                : YK_KEY_CHOICE_FILE;
     config->psk_file[0] = 0;
-    if ((!open && !yk_config_set_path(root, "psk_file", YK_PATH_MAX - 1, config->psk_file, why)) ||
+    if ((config->key_choice == YK_KEY_CHOICE_FILE &&
+         !yk_config_set_path(root, "psk_file", YK_PATH_MAX - 1, config->psk_file, why)) ||
         !yk_config_set_path(root, "psk_file_next", YK_PATH_MAX - 1, config->psk_file_next, why)) {
         return false;
     }
@@ -231,6 +235,18 @@ bool yk_config_set_keys(struct yk_config *config, const json_t *root, struct yk_
             config->psk_file_next);
     }
     return true;
+}
+
+bool yk_config_check_key_choice(const struct yk_config *config, const char *path,
+                                struct yk_refusal *why)
+{
+    return config->key_choice != YK_KEY_CHOICE_NONE ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "%s: psk_file: missing, and a new node needs a site key; set it to the key's "
+                     "path, or on a host without " YK_SITE_FILE
+                     ", run \"yoke join\" if other hosts "
+                     "have a key, or else \"yoke keygen\"; " YK_OPEN_REMEDY,
+                     path);
 }
 
 /* ---- the site's file */
@@ -298,6 +314,7 @@ bool yk_config_add_site(struct yk_config *config, json_t *root, const char *site
                    "with a file that has \"network\" and \"psk_file\", or unset the variable");
     }
     if (!counts(site)) {
+        config->has_foreign_site = yk_file_is_there(site);
         return true;
     }
     document = yk_config_read(site, why);

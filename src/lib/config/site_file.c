@@ -6,19 +6,20 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/atomic.h"
 #include "base/file.h"
 #include "base/owner.h"
 #include "base/path_owner.h"
+#include "config/config_defaults.h"
 #include "config/config_site.h"
 #include "config/folder.h"
 #include "config/guard.h"
 #include "config/key.h"
 
 #define FILE_NAME "site.json"
-#define KEY_NAME "site.psk"
 #define MANUAL "docs/install/site-key.md"
 
 struct writing {
@@ -82,7 +83,7 @@ static bool refuse_other_site(const struct writing *writing, const struct yk_key
         why, YK_EXIT_CANNOT_MAKE,
         "%s: already exists and belongs to another site (current key %s, new key %s); "
         "to leave that site, move all files out of %s, so that no node runs without a key; then "
-        "join, move back all but " FILE_NAME " and " KEY_NAME
+        "join, move back all but " FILE_NAME " and " YK_SITE_KEY_NAME
         ", and restart the services (see " MANUAL ")",
         writing->file, name_of(key), name_of(&writing->auth.key), writing->site->folder);
 }
@@ -161,6 +162,21 @@ static const char *find_change(const json_t *root, const struct yk_network *site
     return present != 0 && present != index_of(site) ? "interface" : NULL;
 }
 
+/* Such a file waits for the site: without a key, its node cannot be commissioned. */
+static bool is_new_node(json_t *root, const char *path)
+{
+    const char *state;
+    struct stat facts;
+    bool has_no_state;
+
+    yk_config_add_own(root, path);
+    state = json_string_value(json_object_get(root, "state_file"));
+    yk_owner_begin();
+    has_no_state = state != NULL && lstat(state, &facts) != 0 && errno == ENOENT;
+    yk_owner_end();
+    return has_no_state && json_object_get(root, "psk_file") == NULL;
+}
+
 static bool check_node(const struct writing *writing, const char *path, struct yk_refusal *why)
 {
     json_t *root = yk_config_read(path, why);
@@ -171,8 +187,8 @@ static bool check_node(const struct writing *writing, const char *path, struct y
         return false;
     }
     change = find_change(root, &writing->site->network);
-    if (json_object_get(root, "node") == NULL) {
-        change = NULL; /* a tool's */
+    if (json_object_get(root, "node") == NULL || is_new_node(root, path)) {
+        change = NULL; /* no node runs with this file */
     } else if (json_object_get(root, "psk_file") == NULL) {
         good = yk_refuse(
             why, YK_EXIT_CONFIG,
@@ -311,7 +327,7 @@ bool yk_site_file_write(struct yk_site_file *site, struct yk_slice key, struct y
         (void)yk_owner_set(owner); /* what is there is read with the owner's rights */
     }
     snprintf(writing.file, sizeof writing.file, "%s/" FILE_NAME, site->folder);
-    snprintf(writing.key_file, sizeof writing.key_file, "%s/" KEY_NAME, site->folder);
+    snprintf(writing.key_file, sizeof writing.key_file, "%s/" YK_SITE_KEY_NAME, site->folder);
     yk_auth_init(&writing.auth, key, (struct yk_slice){NULL, 0});
     memcpy(site->fingerprint, writing.auth.key.fingerprint, sizeof site->fingerprint);
     site->was_there = false;

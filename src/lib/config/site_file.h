@@ -6,7 +6,7 @@
 #include "core/wire/auth.h"
 
 #define YK_SITE_FOLDER "/etc/yoke" /* of YK_SITE_FILE */
-#define YK_SITE_KEY YK_SITE_FOLDER "/site.psk"
+#define YK_SITE_KEY YK_SITE_FOLDER "/" YK_SITE_KEY_NAME
 #define YK_BOX_STATE_FOLDER "/var/lib/yoke-box"
 #define YK_BOX_STATE_FILE YK_BOX_STATE_FOLDER "/box.json"
 
@@ -30,8 +30,8 @@ bool yk_site_file_is_relay(const char *path);
 bool yk_site_file_check(const char *folder, struct yk_refusal *why);
 
 /* Writes the key and then the file that names it, or neither; a file is never replaced. Refuses
- * when this host is in another site, and when one of its nodes would change: one without a
- * psk_file, or one that would move to another network. The refusal names the file. */
+ * when this host is in another site, and when one of its nodes would change: a commissioned
+ * one without a psk_file, or one that would move to another network. The refusal names the file. */
 bool yk_site_file_write(struct yk_site_file *site, struct yk_slice key, struct yk_refusal *why);
 
 /* The same with a new key: the beginning of a site. */

@@ -70,6 +70,16 @@ static void copy_site(json_t *document, const struct yk_access *access)
                                                network->interface, "psk_file", access->psk_file));
 }
 
+static bool check_key_choice(struct yk_refusal *why)
+{
+    struct yk_config *site = yk_new(sizeof *site, why);
+    bool good = site != NULL && yk_config_load_network(site, NULL, YK_SITE_FILE, why) &&
+                yk_config_check_key_choice(site, YK_SITE_FILE, why);
+
+    free(site);
+    return good;
+}
+
 static bool settle_site(struct yk_context *context, json_t *document, struct yk_plan *plan,
                         struct yk_refusal *why)
 {
@@ -80,7 +90,7 @@ static bool settle_site(struct yk_context *context, json_t *document, struct yk_
             json_object_set_new(document, "network",
                                 json_pack("{s:s}", "interface", access->network.interface));
         }
-        return true;
+        return check_key_choice(why);
     }
     if (strcmp(access->network.interface, YK_INTERFACE_ANY) == 0 &&
         !choose_interface(&access->network, why)) {

@@ -116,6 +116,28 @@ START_TEST(a_node_without_a_key_is_open_where_no_site_is_and_where_it_says_so)
 }
 END_TEST
 
+START_TEST(beside_a_site_key_open_mode_must_be_chosen)
+{
+    char node[YK_PATH_MAX];
+
+    strcpy(node, files_text("screen-1.json", NODE("")));
+    files_text("site.psk", "a key");
+    ck_assert(!yk_config_load(&config, node, files_path("site.json"), &why));
+    ck_assert_int_eq(why.exit, YK_EXIT_CONFIG);
+    ck_assert_msg(strstr(why.text, files_path("site.psk")) != NULL, "%s", why.text);
+    ck_assert(!yk_config_load(&config, node, files_text("site.json", "{}"), &why));
+    ck_assert_msg(strstr(why.text, "screen-1.json: psk_file: missing") != NULL, "%s", why.text);
+    ck_assert(yk_config_load_network(&config, node, files_path("site.json"), &why)); /* a tool */
+
+    load(NODE(",\"psk_file\":null"), NULL);
+    ck_assert_int_eq(config.key_choice, YK_KEY_CHOICE_OPEN);
+    yk_config_fini(&config);
+    load(NODE(""), "{\"psk_file\":null}");
+    ck_assert_int_eq(config.key_choice, YK_KEY_CHOICE_OPEN);
+    yk_config_fini(&config);
+}
+END_TEST
+
 START_TEST(a_node_that_is_called_site_is_no_site)
 {
     load(NODE(""), "{\"node\":{\"id\":\"site\"},\"psk_file\":\"/k\"}");
@@ -207,6 +229,7 @@ int main(void)
         what_a_node_leaves_out_is_the_sites,
         what_a_node_says_counts,
         a_node_without_a_key_is_open_where_no_site_is_and_where_it_says_so,
+        beside_a_site_key_open_mode_must_be_chosen,
         a_node_that_is_called_site_is_no_site,
         a_second_key_of_the_node_joins_the_sites,
         a_tool_needs_no_file_but_the_sites,

@@ -91,10 +91,18 @@ END_TEST
 
 START_TEST(a_node_without_a_key_stops_it_and_is_named)
 {
-    files_text("screen-1.json", NODE "}");
+    files_text("screen-1.json", NODE ",\"state_file\":\"state\"}");
+    files_text("state", "");
     refused(KEY, "screen-1.json", "has no psk_file");
     files_text("screen-1.json", NODE ",\"psk_file\":null,\"network\":{\"port\":9753}}");
     files_text("snoop.json", "{}");
+    ck_assert_msg(write_site(KEY), "%s", why.text);
+}
+END_TEST
+
+START_TEST(a_node_that_waits_for_a_key_to_be_commissioned_does_not_stop_it)
+{
+    files_text("screen-1.json", NODE ",\"state_file\":\"state\"}");
     ck_assert_msg(write_site(KEY), "%s", why.text);
 }
 END_TEST
@@ -131,6 +139,7 @@ int main(void)
         a_crash_between_the_two_files_is_mended_by_the_next_try,
         another_site_or_key_is_not_overwritten,
         a_node_without_a_key_stops_it_and_is_named,
+        a_node_that_waits_for_a_key_to_be_commissioned_does_not_stop_it,
         a_node_that_would_change_its_network_stops_it_and_is_named,
         a_new_site_has_a_key_of_its_own,
         NULL,
