@@ -144,7 +144,7 @@
 
         - name: Pair the screens that have another source
           ansible.builtin.command:
-            cmd: yoke pair {{ item.id }} {{ item.source }} --known
+            cmd: yoke pair {{ item.id }} {{ item.source }}
             removes: /etc/yoke/{{ item.id }}.json # lets --check report the change
           vars:
             rows: "{{ listed.stdout_lines | select('match', '{') | map('from_json') | selectattr('id', 'defined') }}"

@@ -92,7 +92,7 @@ def test_it_refuses_what_it_cannot_do(lab):
     says(screen, "pair patio tv enc --wall 1x2", "is a browser screen")
 
     # Tools refuse an encrypted source only once they know it.
-    case.pair(screen, "patio", "secret", wait="applied")
+    case.pair(screen, "patio", "secret", "--blind", wait="applied")
     played = gateway.last("play")
     case.encoder(
         lab,
@@ -130,12 +130,12 @@ def test_a_screen_never_shows_an_id_that_a_box_has_made(lab):
 
     gateway.facts = {"silent_ms": 9000, "still_ms": 9000}
     wait_text("No source")
-    case.pair(screen, screen_id, source_id, wait="applied")
+    case.pair(screen, screen_id, source_id, "--blind", wait="applied")
     wait_text("The source is offline")
     source = case.encoder(lab, source_id, name="Menu board")
     screen.wait_hears(source_id)
     source.stop()
     wait_text("Menu board is offline")
-    case.pair(screen, screen_id, "box-office", wait="applied")
+    case.pair(screen, screen_id, "box-office", "--blind", wait="applied")
     wait_text("box-office is offline")
     equal([text for text in texts() if "1g1rvea0" in text], [], "texts with an ID")

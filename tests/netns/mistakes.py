@@ -56,7 +56,7 @@ def test_a_stranger_with_another_key_is_named(lab):
     here.wait_status("the stranger", lambda status: status["other_keys"])
     for words, status in (
         (["list"], 0),
-        (["pair", "bar", "cam"], 0),
+        (["pair", "bar", "cam", "--timeout", "3"], 69),
         (["set", "cam", "volume=3", "--timeout", "1"], 69),
     ):
         said = exits(here.yoke(*words), status, words).err

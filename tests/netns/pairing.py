@@ -79,7 +79,7 @@ def test_unpair_releases_and_keeps_the_version(lab):
 def test_a_producer_that_comes_later_is_shown_when_it_comes(lab):
     observer = case.observe(lab)
     dec = case.decoder(lab)
-    result = case.pair(dec, "dec", "enc", wait="applied")
+    result = case.pair(dec, "dec", "enc", "--blind", wait="applied")
     equal((result["outcome"], result["reason"]), ("applied", "applied"), "unknown is no rejection")
     equal(dec.wait_state("pending")["self"]["pairing"]["producer"], "enc", "pairing")
     observer.wait("media-pending", "evt", "dec", lambda b: b["event"] == "media-pending")
@@ -92,12 +92,12 @@ def test_a_mistyped_producer_switches_nothing(lab):
     enc, dec = case.encoder(lab, "player-1"), case.decoder(lab)
     case.wait_both(enc, dec)
     before = case.pair(dec, "dec", "player-1")["version"]
-    done = dec.yoke("pair", "dec", "playr-1", "--known", "--timeout", "5")
+    done = dec.yoke("pair", "dec", "playr-1", "--timeout", "5")
     case.refused(done, 69, "playr-1: unknown source", "did you mean player-1", "--blind")
     equal((done.out, dec.saved()["pairing"]["version"]), ("", before), "what was printed and switched")
     enc.stop()
     dec.wait_state("pending")
-    exits(dec.yoke("pair", "dec", "player-1", "--known"), 0, "pair with one that is off")
+    exits(dec.yoke("pair", "dec", "player-1"), 0, "pair with one that is off")
 
 
 def test_a_lost_producer_leaves_pending_after_its_timeout_and_returns(lab):

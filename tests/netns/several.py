@@ -82,7 +82,7 @@ def test_one_wrong_word_switches_nobody(lab):
     folder.mkdir()
     (folder / "bar-1.json").touch()
     for words, status, said in (
-            (["bar-1", "bar-2", "sat-33", "--known", "--timeout", "5"], 69, "did you mean sat-3"),
+            (["bar-1", "bar-2", "sat-33", "--timeout", "5"], 69, "did you mean sat-3"),
             (["bar-1", "sat-4", "sat-3"], 64, "is a source; specify the screens first"),
             (["sat-3", "bar-1", "bar-2"], 64, "sat-3 is a source; specify the screens first"),
             (["bar-1", "foyer-*", "sat-3"], 64, "foyer-*: no known screen of kind hdmi"),

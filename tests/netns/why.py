@@ -56,7 +56,7 @@ def test_media_with_an_extra_member_keep_their_address(lab):
 
 def test_tools_explain_a_screen_that_cannot_decrypt(lab):
     dec = case.decoder(lab)
-    exits(dec.yoke("pair", "dec", "enc"), 0, "pair with a source that is not known yet")
+    exits(dec.yoke("pair", "dec", "enc", "--blind"), 0, "pair with a source that is not known yet")
     case.encoder(lab, media={**case.MEDIA, "seal": f"{0:08}-{0:032}"})
     dec.wait_state("active")
     true("239.10.0.5:5004 (encrypted)" in exits(dec.yoke("list"), 0, "list").out, "the source's media")

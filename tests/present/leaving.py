@@ -39,7 +39,8 @@ def test_only_a_private_picture_is_hidden_during_a_switch(lab):
 
         def switch(source, colour=None):
             for screen in meeting.screens:
-                case.pair(tv.agent, screen, source, wait="active" if colour else "applied")
+                options = ["--blind"] if source == "missing" else []
+                case.pair(tv.agent, screen, source, *options, wait="active" if colour else "applied")
             if colour:
                 tv.eye.wait(colour)
                 tablet.wait_colour(colour)
@@ -63,7 +64,7 @@ def test_a_private_fallback_is_hidden_too(lab):
     add_camera_between_keyframes(meeting)
     tv = meeting.add_player(shows="menu", fallback="laptop")
     meeting.present(slide("red"))
-    case.pair(tv.agent, "tv", "missing", wait="applied")
+    case.pair(tv.agent, "tv", "missing", "--blind", wait="applied")
     tv.eye.wait("red")
     case.pair(tv.agent, "tv", "camera", wait="applied")
     expect_hidden("the fallback", tv.eye.now)

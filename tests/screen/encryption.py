@@ -230,7 +230,7 @@ def test_a_key_rotation_keeps_the_picture_and_no_key_stops_it(lab: Lab) -> None:
 def test_a_key_rotation_keeps_the_fallback(lab: Lab) -> None:
     site = Site(lab)
     change(site.decoder, "fallback=red")
-    case.pair(site.decoder, ID, "absent", wait="applied")
+    case.pair(site.decoder, ID, "absent", "--blind", wait="applied")
     site.decoder.process.wait_log("switching to the fallback")
     site.eye.wait_moving()
     rotate(lab, site.encoder, site.decoder)

@@ -130,7 +130,7 @@ def test_a_source_that_is_absent_at_boot_and_a_switch_and_an_unpair(lab: Lab) ->
     send(lab, RED, "red")
     send(lab, BLUE, "blue")
     venue = Venue(lab)
-    case.pair(venue.decoder, ID, "absent", wait="applied")
+    case.pair(venue.decoder, ID, "absent", "--blind", wait="applied")
     venue.decoder.kill()
     venue.decoder.start()
     venue.wait_fallback("source-unreachable")
@@ -149,7 +149,7 @@ def test_a_source_that_is_absent_at_boot_and_a_switch_and_an_unpair(lab: Lab) ->
     case.within(venue.eye.wait("red") - switched, 3, "a switch during the fallback")
     venue.wait_left()
 
-    case.pair(venue.decoder, ID, "absent", wait="applied")
+    case.pair(venue.decoder, ID, "absent", "--blind", wait="applied")
     venue.wait_fallback("source-unreachable")
     case.exits(venue.decoder.yoke("unpair", ID, "--wait", "idle"), 0, "unpair")
     venue.eye.wait("plain")

@@ -172,8 +172,8 @@ def test_set_tells_the_alias_of_a_screen_from_the_name_of_a_source(lab: Lab) -> 
 def test_why_finds_the_source_whose_name_was_taken_for_an_id(lab: Lab) -> None:
     screens = {"Satellite": case.decoder(lab, "tv-1"), "sports": case.decoder(lab, "tv-2")}
     for word, screen in screens.items():
-        case.refused(screen.yoke("pair", screen.id, word, "--known", "--timeout", "1"), 69, "unknown source")
-        true("offline" in exits(screen.yoke("pair", screen.id, word), 0, "pair").err, "the warning")
+        case.refused(screen.yoke("pair", screen.id, word, "--timeout", "1"), 69, "unknown source")
+        true("offline" in exits(screen.yoke("pair", screen.id, word, "--blind"), 0, "pair").err, "the warning")
         equal(shown(screen), word, "the pairing")
     rename(case.encoder(lab, "sat", name="Satellite"), "Sports", *screens.values())
     for screen in screens.values():

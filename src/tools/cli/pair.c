@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/pattern.h"
 #include "cli/context.h"
@@ -323,12 +322,6 @@ static bool check_words(const struct run *run, struct yk_refusal *why)
     return true;
 }
 
-/* Scripts may pair before a producer is first heard. On a terminal, that is more likely a typo. */
-static bool accepts_unknown_producer(const struct yk_options *options)
-{
-    return options->blind || !(options->known || (isatty(STDIN_FILENO) && isatty(STDOUT_FILENO)));
-}
-
 static bool match_screens(struct run *run, enum yk_kind kind, struct yk_refusal *why)
 {
     return yk_screens_find(&run->screens, &run->context->observer->site.peers, run->options->words,
@@ -347,6 +340,17 @@ static yk_time timeout_of(const struct run *run)
     return run->options->timeout;
 }
 
+/* A pattern selects the consumers of the producer's kind, so that one must be known first. */
+static void await_producer(struct run *run)
+{
+    const struct yk_peers *peers = &run->context->observer->site.peers;
+    yk_time until = run->started + run->timeout;
+
+    while (yk_screens_kind_for(peers, producer_word(run)) == YK_KIND_NONE && yk_now() < until) {
+        yk_context_listen(run->context, until, NULL, NULL);
+    }
+}
+
 /* Finds out which consumers are meant. Only patterns have to be waited for here. */
 static bool find_screens(struct run *run, struct yk_refusal *why)
 {
@@ -362,8 +366,11 @@ static bool find_screens(struct run *run, struct yk_refusal *why)
         yk_context_listen(run->context, until, NULL, NULL);
     }
     if (run->op == YK_OP_PAIR) {
+        if (has_pattern && !run->options->blind) {
+            await_producer(run);
+        }
         kind = yk_screens_kind_for(peers, producer_word(run));
-        if (kind == YK_KIND_NONE && accepts_unknown_producer(run->options)) {
+        if (kind == YK_KIND_NONE && run->options->blind) {
             struct yk_refusal ignored;
 
             /* Patterns never select both kinds: one of them could not use the producer. */
@@ -381,9 +388,8 @@ static bool start_requests(struct run *run, struct yk_refusal *why)
                                         .wait = run->options->wait,
                                         .timeout = run->timeout,
                                         .is_complete = run->context->is_complete,
-                                        .is_blind = accepts_unknown_producer(run->options),
-                                        .is_listed = run->screens.count > 1,
-                                        .accepts_offline = run->options->blind};
+                                        .is_blind = run->options->blind,
+                                        .is_listed = run->screens.count > 1};
 
     run->targets = yk_new(run->screens.count * sizeof *run->targets, why);
     for (size_t i = 0; run->targets != NULL && i < run->screens.count; i++) {

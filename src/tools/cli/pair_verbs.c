@@ -52,13 +52,12 @@ const struct yk_verb yk_verb_pair = {
              "\n"
              "An offline source can be paired and is shown when it returns. A source is\n"
              "unknown if it is neither online nor remembered and no screen is paired with it.\n"
-             "An unknown source is paired with a warning; patterns then select screens, or USB\n"
-             "ports if no screen matches.\n"
+             "The command waits for an unknown source until --timeout, and then fails without\n"
+             "sending anything.\n"
              "\n"
-             "If standard input and output are both terminals, or with --known, an unknown\n"
-             "source is rejected as a likely typo. A host without an agent first listens for\n"
-             "it until --timeout. --blind disables this check. An online or remembered screen\n"
-             "is rejected as a source; --blind accepts one that is offline.\n"
+             "--blind takes an unknown source for an ID, and pairs it with a warning. Patterns\n"
+             "then select screens, or USB ports if no screen matches. An online or remembered\n"
+             "screen is rejected as a source; --blind accepts one that is offline.\n"
              "\n"
              "With --wall, the screens show one picture together. List them in reading order;\n"
              "a pattern lists its screens in natural order (tv-2 before tv-10). Nothing is\n"
@@ -69,7 +68,7 @@ const struct yk_verb yk_verb_pair = {
              "  yoke pair tv-1 tv-2 tv-3 tv-4 sat-3 --wall 2x2\n",
     .exit_statuses =
         EXIT_STATUSES("active", ";\n"
-                                "      or an unknown source was rejected, and nothing was sent"),
+                                "      or the source stayed unknown, and nothing was sent"),
     .run = run_pair,
 };
 

@@ -79,11 +79,11 @@ struct yk_request_options {
     enum yk_state wait;
     yk_time timeout;
     struct yk_id authors[YK_REQUEST_AUTHORS]; /* new and unpredictable ids */
-    bool is_complete;     /* the observer knows all nodes already: no need to listen first */
-    bool is_blind;        /* pair with a producer that nobody knows too */
-    bool is_listed;       /* the command line names several consumers */
-    struct yk_tile tile;  /* the screen's place in a video wall; zeroed: the whole picture */
-    bool accepts_offline; /* as a screen of a wall, or as a source although it was a screen */
+    bool is_complete;    /* the observer knows all nodes already: no need to listen first */
+    bool is_listed;      /* the command line names several consumers */
+    struct yk_tile tile; /* the screen's place in a video wall; zeroed: the whole picture */
+    /* Accept a producer that nobody knows or that was a screen, and an offline screen in a wall. */
+    bool is_blind;
 };
 
 struct yk_request {

@@ -24,23 +24,18 @@ static bool is_paired(const struct yk_peers *peers, const struct yk_id *producer
     return false;
 }
 
-/* How long an unknown producer is listened for. A host that knows every node may have missed one
- * that started just now; another one may have lost the only announcement that it could hear. */
-static yk_time search_until(const struct yk_request *operation)
-{
-    return operation->options.is_complete ? operation->learn_until : operation->deadline;
-}
-
 /* No known node has this word as its id or name. It may be the name of a node that announces itself
  * later, so it is used as an id only at the last chance, or if a consumer shows the producer of
- * this id. A producer that nobody knows is probably a typing error. */
+ * this id. A producer that nobody knows is still starting or a typing error, so it is waited for. */
 static void settle_unheard(struct yk_request *operation, struct yk_endpoint_arg *end,
                            bool last_chance, yk_time now)
 {
     const struct yk_peers *peers = &operation->observer->site.peers;
+    bool is_awaited =
+        end->role == YK_ROLE_PRODUCER && !operation->options.is_blind && now < operation->deadline;
 
     if (!yk_id_parse(&end->id, yk_slice_of(end->word))) {
-        if (last_chance) {
+        if (last_chance && !is_awaited) {
             yk_request_refuse_usage(operation, YK_USAGE_ERROR_UNKNOWN, end, now);
         }
     } else if (end->role == YK_ROLE_CONSUMER) {
@@ -49,7 +44,7 @@ static void settle_unheard(struct yk_request *operation, struct yk_endpoint_arg 
         end->settled = true;
     } else if (last_chance) {
         end->settled = operation->options.is_blind || is_paired(peers, &end->id, false);
-        if (!end->settled && now >= search_until(operation)) {
+        if (!end->settled && !is_awaited) {
             yk_request_refuse_usage(operation, YK_USAGE_ERROR_NO_PRODUCER, end, now);
         }
     }
@@ -90,7 +85,7 @@ static bool has_other_role(const struct yk_request *operation, const struct yk_e
 {
     const struct yk_peer *peer = yk_peers_find(&operation->observer->site.peers, &end->id);
     /* A forgotten source makes the last screen the source, which would darken the others. */
-    bool trusts_memory = end->role == YK_ROLE_PRODUCER && !operation->options.accepts_offline;
+    bool trusts_memory = end->role == YK_ROLE_PRODUCER && !operation->options.is_blind;
 
     return peer != NULL && (peer->presence == YK_PRESENCE_LIVE || trusts_memory) &&
            peer->role != end->role;
@@ -124,7 +119,7 @@ static bool is_format_open(const struct yk_request *operation)
 /* A screen that is offline stops a whole wall, so it gets the time to announce itself once more. */
 static bool awaits_screen(const struct yk_request *operation)
 {
-    return yk_tile_is_set(operation->options.tile) && !operation->options.accepts_offline &&
+    return yk_tile_is_set(operation->options.tile) && !operation->options.is_blind &&
            !operation->has_listened &&
            !yk_peers_is_live(&operation->observer->site.peers, &operation->consumer.id);
 }

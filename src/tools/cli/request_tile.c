@@ -18,7 +18,7 @@ static enum yk_outcome find_obstacle(struct yk_request *operation)
     if (screen != NULL && !yk_setting_in(screen->traits.can, YK_SETTING_TILE)) {
         return YK_OUTCOME_WALL_UNSUPPORTED;
     }
-    if ((screen == NULL || yk_is_offline(screen)) && !operation->options.accepts_offline) {
+    if ((screen == NULL || yk_is_offline(screen)) && !operation->options.is_blind) {
         return YK_OUTCOME_WALL_OFFLINE;
     }
     if (screen != NULL && source != NULL && source->kind != screen->kind) {
