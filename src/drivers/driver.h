@@ -7,6 +7,7 @@
 #include <uv.h>
 
 #include "base/log_level.h"
+#include "base/process.h"
 #include "base/refusal.h"
 #include "core/wire/auth.h"
 #include "core/wire/protocol.h"
@@ -63,7 +64,9 @@ struct yk_driver_env {
     uv_loop_t *loop;
     void *host;
     /* Answers an attach, detach or poll, or reports a change. `generation` is that of the last
-     * attach or detach. May be called before that call returns. Programs act on `faults`, which may be empty while work is in progress; `detail` is only for people. */
+     * attach or detach. May be called before that call returns. Programs act on `faults`, which may
+     * be empty while work is in progress; `detail` is only for people. It is announced unencrypted,
+     * so it never quotes a user's program. */
     void (*report)(void *host, uint64_t generation, enum yk_report status, yk_faults faults,
                    const char *detail);
     /* For a producer's driver that makes its media itself: announces new media (a canonical JSON
@@ -170,6 +173,9 @@ struct yk_driver_ops {
     /* Fills in what is known of the stream that a consumer shows; `stream` is zeroed. NULL in
      * drivers that know nothing of it. */
     void (*see_stream)(void *self, struct yk_stream_seen *stream);
+    /* While a user's program fails, writes the last line that it has printed; `line` starts empty.
+     * Only the tools of this host get it. NULL in drivers that run no such program. */
+    void (*last_line)(void *self, char line[YK_PROCESS_QUOTE_MAX]);
     /* Makes the encoder send a key frame now, because a screen waits for a picture. Called at most
      * four times a second. NULL in drivers without an encoder that can do it. */
     void (*refresh)(void *self);

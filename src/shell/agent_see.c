@@ -45,6 +45,7 @@ static void see_quickly(struct yk_agent_node *node, struct yk_node_view *view,
             .unfenced = yk_spawn_unfenced(),
         }};
     yk_driver_host_see_stream(&node->host, &facts->stream);
+    yk_driver_host_last_line(&node->host, facts->last_line);
     yk_node_view(node->core, view);
     yk_status_see(facts, view);
 }
@@ -99,14 +100,16 @@ static void add_member(struct yk_status_folder *folder, struct yk_agent_node *no
     struct yk_findings findings;
     struct yk_status_facts facts;
     struct yk_node_view view;
+    json_t *member;
 
     see_quickly(node, &view, &facts);
     facts.evidence.now = now; /* the ages in one status are measured from one time */
     if (!is_self) {
         yk_status_self(&folder->others[folder->other_count++], &view, &facts);
     }
-    json_array_append_new(folder->members, json_pack("{s:s,s:o}", "id", id->text, "retry_ms",
-                                                     yk_status_retry_ms(&view, now)));
+    member = json_pack("{s:s,s:o}", "id", id->text, "retry_ms", yk_status_retry_ms(&view, now));
+    yk_status_add_last_line(member, &facts);
+    json_array_append_new(folder->members, member);
     diagnose_node(&facts, &findings);
     for (size_t i = 0; i < findings.count; i++) {
         yk_status_folder_add_finding(folder, id, findings.list[i].cause, findings.list[i].text);

@@ -301,6 +301,14 @@ void yk_driver_host_see_stream(const struct yk_driver_host *host, struct yk_stre
     }
 }
 
+void yk_driver_host_last_line(const struct yk_driver_host *host, char line[YK_PROCESS_QUOTE_MAX])
+{
+    line[0] = '\0';
+    if (host->ops != NULL && host->ops->last_line != NULL && !host->closing) {
+        host->ops->last_line(host->self, line);
+    }
+}
+
 void yk_driver_host_refresh(struct yk_driver_host *host)
 {
     if (host->ops->refresh != NULL && !host->closing) {

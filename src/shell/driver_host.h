@@ -93,6 +93,8 @@ bool yk_driver_host_next_damage(struct yk_driver_host *host);
 
 /* Fills in what the driver knows of the stream that it shows. */
 void yk_driver_host_see_stream(const struct yk_driver_host *host, struct yk_stream_seen *stream);
+/* Writes the last line of a user's program that fails; "": there is none. */
+void yk_driver_host_last_line(const struct yk_driver_host *host, char line[YK_PROCESS_QUOTE_MAX]);
 
 /* Asks a producer's driver for a key frame, if it has an encoder that can send one. */
 void yk_driver_host_refresh(struct yk_driver_host *host);

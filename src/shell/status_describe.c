@@ -212,6 +212,13 @@ void yk_status_see(struct yk_status_facts *facts, const struct yk_node_view *vie
     evidence->receive_buffer = facts->socket->granted;
 }
 
+void yk_status_add_last_line(json_t *object, const struct yk_status_facts *facts)
+{
+    if (facts->last_line[0] != '\0') {
+        json_object_set_new(object, "last_line", json_string(facts->last_line));
+    }
+}
+
 json_t *yk_status_retry_ms(const struct yk_node_view *view, yk_time now)
 {
     yk_time at = view->retry_at;
@@ -241,6 +248,7 @@ json_t *yk_status_describe(const struct yk_node_view *view, const struct yk_stat
     if (status != NULL) {
         add_findings(status, &facts->evidence);
         json_object_set_new(status, "other_keys", describe_other_keys(view->site, now));
+        yk_status_add_last_line(status, facts);
     }
     if (status != NULL && facts->folder != NULL) {
         yk_status_folder_extend(facts->folder, status);

@@ -3,6 +3,7 @@
 
 #include <jansson.h>
 
+#include "base/process.h"
 #include "core/node/node.h"
 #include "diagnosis/diagnosis.h"
 #include "net/socket.h"
@@ -17,6 +18,7 @@ struct yk_status_facts {
     yk_time sent;    /* last successful send, or the start if there was none */
     struct yk_querier_seen querier;
     struct yk_stream_seen stream;
+    char last_line[YK_PROCESS_QUOTE_MAX];  /* of a user's program that fails; only for this host */
     struct yk_evidence evidence;           /* `querier` and `stream` point to those above */
     const struct yk_status_folder *folder; /* NULL: the process runs a single node */
 };
@@ -36,6 +38,8 @@ bool yk_status_put_members(const json_t *object, FILE *out);
  * in front of the first and commas between them. Returns how many were left out. */
 size_t yk_status_put_peers(const struct yk_node_view *view, const struct yk_status_facts *facts,
                            size_t most, const char *before, FILE *out);
+/* Adds "last_line" to the status, or to a member of its folder, if there is one. */
+void yk_status_add_last_line(json_t *object, const struct yk_status_facts *facts);
 /* Returns the time until the driver is called again, or JSON null. */
 json_t *yk_status_retry_ms(const struct yk_node_view *view, yk_time now);
 

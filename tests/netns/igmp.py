@@ -224,7 +224,7 @@ def test_a_script_and_a_session_end_with_the_pairing_and_with_the_agent(lab):
     wait_for("the player ended", lambda: not players())
 
 
-def test_the_last_words_of_a_player_are_the_reason_everywhere(lab):
+def test_the_last_words_of_a_player_are_the_reason_on_its_host(lab):
     enc = case.encoder(lab)
     dec = case.decoder(lab, driver=igmp("sh", "-c", "echo 'No display: set DISPLAY' >&2; exit 1"))
     case.wait_both(enc, dec)
@@ -232,9 +232,9 @@ def test_the_last_words_of_a_player_are_the_reason_everywhere(lab):
     enc.wait_status("the error", lambda s: any(n["id"] == "dec" and n["state"] == "error" for n in s["nodes"]))
 
     def is_said():  # not in the moment when it is started again
-        why = enc.yoke("why", "dec").out
-        return "sh exited with status 1" in why and "s: No display: set DISPLAY" in why
-    wait_for("why says it", is_said, explain=lambda: enc.yoke("why", "dec").out)
+        why = dec.yoke("why", "dec").out
+        return "sh exited with status 1" in why and 'printed "No display: set DISPLAY"' in why
+    wait_for("why says it", is_said, explain=lambda: dec.yoke("why", "dec").out)
 
 
 def test_a_player_that_talks_all_day_does_not_fill_the_log(lab):

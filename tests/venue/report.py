@@ -77,6 +77,14 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
         display=projector.config(password_file="hall.pjlink"),
         on_change=["sh", "-c", "echo zq9; exit 1"],
     ).commission()
+    box.node(
+        "gate",
+        "producer",
+        driver={"type": "igmp", "command": ["sh", "-c", "echo zq9; exit 1"]},
+        media={"group": "239.10.0.5", "port": 5004},
+    ).commission()
+    gate = box.host.spawn("gate", [agent.YOKE, "agent", "--config", "/etc/yoke/gate.json"])
+    gate.wait_log("exited with status 1")
     hall = box.host.spawn("hall", [agent.YOKE, "agent", "--config", "/etc/yoke/hall.json"])
     (box.state.parent / "yoke-control").mkdir()
     server = box.host.spawn("control", [agent.YOKE, "control"])
@@ -111,6 +119,7 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
 
     text = exits(box.yoke("report", env={"PATH": f"/run/bin:{os.environ['PATH']}"}), 0, "report").out
     hall.end()
+    gate.end()
     equal(
         [line for line in text.splitlines() if "zq9" in line.lower() or any(secret in line for secret in secrets)],
         [],
@@ -125,6 +134,7 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
         "driver.source: rtsp://10.0.5.30/...",
         "not valid JSON",
         "yoke why hall",
+        "yoke why gate",
         "display: off",
         "not tested: switching",
         "admin sign-in link",

@@ -196,9 +196,10 @@ def test_one_refused_switch_does_not_fail_the_others_of_its_run(lab: Lab) -> Non
     wait_fault(
         folder,
         "tv-1",
-        "refuses 1=3: its program failed with exit status 1: the matrix replied 'ERROR'",
+        "refuses 1=3: its program failed with exit status 1; see the log of yoke-appliances",
         "wrong-channel",
     )
+    true("printed \"the matrix replied 'ERROR'\"" in folder.yoke("why", "tv-1").out, "the last line")
     folder.wait_active("tv-2", "tv-3", "tv-4")
     matrix.refused = set()
     folder.wait_active("tv-1")
@@ -209,11 +210,11 @@ def test_a_bad_program_is_named_and_delays_no_other_switcher(lab: Lab) -> None:
     failures = {
         "hanging": ("sleep 600", "timed out after 10 s"),
         "endless": ("yes out=in", "printed more than 10000 lines"),
-        "mute": ("echo out = in", "printed no line OUTPUT=INPUT: out = in;"),
+        "mute": ("echo out = in", "printed no line OUTPUT=INPUT;"),
         "omitting": ("echo other=in", "does not list the output out"),
         "unplugged": ("echo out=offline", "reports that out is offline"),
         "killed": ("kill -9 $$", "was killed by signal 9"),
-        "failing": ("echo no login >&2; echo out=in; exit 3", "failed with exit status 3: no login;"),
+        "failing": ("echo no login >&2; echo out=in; exit 3", "failed with exit status 3;"),
     }
     for name, (script, _) in failures.items():
         add_scripted(folder, name, script)
@@ -226,6 +227,8 @@ def test_a_bad_program_is_named_and_delays_no_other_switcher(lab: Lab) -> None:
     true("[channel-unconfirmed]" in folder.yoke("why", "blind").out, "the warning")
     for name, (_, text) in {**failures, "missing": ("", "cannot be started: No such file")}.items():
         wait_fault(folder, name, text, "device-offline")
+    for name, line in (("mute", "out = in"), ("failing", "no login")):
+        true(f'printed "{line}"' in folder.yoke("why", name).out, f"the last line of {name}")
     true("compare the output's name" in folder.yoke("why", "omitting").out, "the remedy")
     equal((process.end(), lab.strays()), (0, []), "the agent's exit status, and the processes that it has left")
 

@@ -203,6 +203,14 @@ static void reselect_screen(void *context)
     yk_switcher_request_again(&((struct switcher_node *)context)->member);
 }
 
+static void last_line(void *context, char line[YK_PROCESS_QUOTE_MAX])
+{
+    const struct yk_switcher_member *member = &((const struct switcher_node *)context)->member;
+
+    snprintf(line, YK_PROCESS_QUOTE_MAX, "%s",
+             yk_switcher_last_line(yk_switcher_of(member), &member->output));
+}
+
 static void close_screen(void *context, void (*closed)(void *host))
 {
     yk_switcher_leave(&((struct switcher_node *)context)->member, closed);
@@ -229,6 +237,7 @@ const struct yk_driver_ops yk_driver_command_screen = {
     .attach = attach_screen,
     .detach = detach_screen,
     .reselect = reselect_screen,
+    .last_line = last_line,
     .poll = send_report,
     .describe = describe,
     .close = close_screen,

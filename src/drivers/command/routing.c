@@ -4,7 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "config/folder.h"
 #include "core/wire/json.h"
+
+#define SEE_LOG "see the log of " YK_APPLIANCE_UNIT " on its host"
 
 static void run_by(struct yk_switcher *switcher, yk_time time)
 {
@@ -142,7 +145,8 @@ void yk_switcher_read_line(struct yk_switcher *switcher, const char *line)
 
     if (name_size == 0 || size == 0 || size > YK_SWITCHER_NAME_MAX ||
         input[size + strspn(input + size, " ")] != '\0') {
-        snprintf(switcher->message, sizeof switcher->message, "%s", line);
+        snprintf(switcher->message, sizeof switcher->message, "%.*s",
+                 (int)yk_utf8_cut(yk_slice_of(line), sizeof switcher->message - 1), line);
         return;
     }
     switcher->has_routes = true;
@@ -221,7 +225,7 @@ static void handle_failure(const struct yk_switcher *switcher, struct yk_switche
     } else if (output->step == YK_SWITCHER_SENT) {
         output->step = YK_SWITCHER_FAILED;
         output->miss = YK_SWITCHER_REFUSED;
-        memcpy(output->failure, switcher->failure, sizeof output->failure);
+        output->failure = switcher->failure;
     }
 }
 
@@ -241,16 +245,6 @@ static void schedule(struct yk_switcher *switcher, yk_time now)
     }
 }
 
-static void store_failure(struct yk_switcher *switcher, const char *failure)
-{
-    char text[2 * sizeof switcher->message];
-
-    snprintf(text, sizeof text, "%s%s%s", failure, switcher->message[0] != '\0' ? ": " : "",
-             switcher->message);
-    snprintf(switcher->failure, sizeof switcher->failure, "%.*s",
-             (int)yk_utf8_cut(yk_slice_of(text), sizeof switcher->failure - 1), text);
-}
-
 void yk_switcher_end_run(struct yk_switcher *switcher, const char *failure, yk_time now)
 {
     assert(switcher->is_running);
@@ -260,7 +254,8 @@ void yk_switcher_end_run(struct yk_switcher *switcher, const char *failure, yk_t
         failure = "printed no line OUTPUT=INPUT";
     }
     if (failure != NULL) {
-        store_failure(switcher, failure);
+        snprintf(switcher->failure.cause, sizeof switcher->failure.cause, "%s", failure);
+        memcpy(switcher->failure.last_line, switcher->message, sizeof switcher->message);
     }
     switcher->health = failure == NULL                      ? YK_SWITCHER_UP
                        : switcher->health == YK_SWITCHER_UP ? YK_SWITCHER_DOUBTFUL
@@ -306,6 +301,15 @@ yk_faults yk_switcher_device_faults(const struct yk_switcher *switcher,
     return responds(output) ? YK_NO_FAULTS : YK_FAULTS(YK_FAULT_DEVICE_OFFLINE);
 }
 
+const char *yk_switcher_last_line(const struct yk_switcher *switcher,
+                                  const struct yk_switcher_output *output)
+{
+    if (switcher->health == YK_SWITCHER_DOWN) {
+        return switcher->failure.last_line;
+    }
+    return output->miss == YK_SWITCHER_REFUSED ? output->failure.last_line : "";
+}
+
 /* Without a route, any status but IDLE would make the agent release the output. */
 static struct yk_switcher_report report_offline(const struct yk_switcher *switcher,
                                                 const struct yk_switcher_output *output)
@@ -316,9 +320,8 @@ static struct yk_switcher_report report_offline(const struct yk_switcher *switch
 
     if (switcher->health == YK_SWITCHER_DOWN) {
         return report(status, faults,
-                      "the program of the switcher %s %s; check the switcher, and run the program "
-                      "by hand",
-                      name, switcher->failure);
+                      "the program of the switcher %s %s; check the switcher, and " SEE_LOG, name,
+                      switcher->failure.cause);
     }
     if (output->reading.kind == YK_SWITCHER_OMITTED) {
         return report(status, faults,
@@ -350,8 +353,9 @@ static struct yk_switcher_report report_miss(const struct yk_switcher *switcher,
                       output->name, output->reading.input, yk_fault_info(cause)->remedy);
     }
     if (output->miss == YK_SWITCHER_REFUSED) {
-        return report(YK_REPORT_ERROR, faults, "the switcher %s refuses %s=%s: its program %s",
-                      name, output->name, output->input, output->failure);
+        return report(YK_REPORT_ERROR, faults,
+                      "the switcher %s refuses %s=%s: its program %s; " SEE_LOG, name, output->name,
+                      output->input, output->failure.cause);
     }
     return report(YK_REPORT_ERROR, faults,
                   "the switcher %s accepted %s=%s, but still reports %s; %s", name, output->name,

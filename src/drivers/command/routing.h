@@ -14,7 +14,7 @@
 /* Until a switch must be read back. Some systems take 16 s. */
 #define YK_SWITCHER_SETTLE (30 * YK_SECOND)
 #define YK_SWITCHER_SWITCHES_MAX 16 /* of one run, so that it ends within its time limit */
-#define YK_SWITCHER_FAILURE_MAX 140 /* bytes that say how a run has failed */
+#define YK_SWITCHER_FAILURE_MAX 200 /* bytes of each text about a run that has failed */
 
 enum yk_switcher_goal {
     YK_SWITCHER_LEAVE, /* the output is only read */
@@ -51,6 +51,11 @@ struct yk_switcher_reading {
     char input[YK_SWITCHER_NAME_MAX + 1];
 };
 
+struct yk_switcher_failure {
+    char cause[YK_SWITCHER_FAILURE_MAX];     /* follows "the program" in a sentence */
+    char last_line[YK_SWITCHER_FAILURE_MAX]; /* may have a password, so it is in no report */
+};
+
 struct yk_switcher_output {
     struct yk_switcher_output *next;
     const char *name;
@@ -61,9 +66,9 @@ struct yk_switcher_output {
     bool is_isolated;   /* a run with its switch has failed, so the switch gets runs of its own */
     bool may_change;    /* a switch that was not read back may still take effect */
     yk_time settled_at; /* SETTLING: when waiting ends */
-    struct yk_switcher_reading reading;    /* of the last run that succeeded */
-    struct yk_switcher_reading printed;    /* by the current run */
-    char failure[YK_SWITCHER_FAILURE_MAX]; /* REFUSED: of the run */
+    struct yk_switcher_reading reading; /* of the last run that succeeded */
+    struct yk_switcher_reading printed; /* by the current run */
+    struct yk_switcher_failure failure; /* REFUSED: of the run */
 };
 
 enum yk_switcher_health {
@@ -78,7 +83,7 @@ struct yk_switcher {
     struct yk_id name;
     struct yk_switcher_output *outputs;
     enum yk_switcher_health health;
-    char failure[YK_SWITCHER_FAILURE_MAX]; /* of the last run that failed */
+    struct yk_switcher_failure failure; /* of the last run that failed */
     bool is_running;
     bool has_routes;                       /* the current run has printed a line OUTPUT=INPUT */
     char message[YK_SWITCHER_FAILURE_MAX]; /* its last other line */
@@ -122,5 +127,8 @@ void yk_switcher_end_run(struct yk_switcher *switcher, const char *failure, yk_t
 /* The faults that an output has whatever its goal is. */
 yk_faults yk_switcher_device_faults(const struct yk_switcher *switcher,
                                     const struct yk_switcher_output *output);
+/* The last line of the run whose failure the output reports; "": there is none. */
+const char *yk_switcher_last_line(const struct yk_switcher *switcher,
+                                  const struct yk_switcher_output *output);
 struct yk_switcher_report yk_switcher_report_of(const struct yk_switcher *switcher,
                                                 const struct yk_switcher_output *output);

@@ -54,8 +54,9 @@ static void end_run(struct yk_switcher_runner *runner, const char *failure, bool
 
     yk_switcher_end_run(switcher, failure, uv_hrtime());
     if (switcher->health != YK_SWITCHER_UP && (!was_down || is_new)) {
-        env->log(env->host, YK_LOG_WARNING, "%s: the program %s", switcher->name.text,
-                 switcher->failure);
+        env->log(env->host, YK_LOG_WARNING, "%s: the program %s%s%s", switcher->name.text,
+                 switcher->failure.cause, switcher->failure.last_line[0] != '\0' ? ": " : "",
+                 switcher->failure.last_line);
     } else if (switcher->health == YK_SWITCHER_UP && was_down) {
         env->log(env->host, YK_LOG_INFO, "%s: responds again", switcher->name.text);
     }

@@ -374,6 +374,7 @@ const struct yk_driver_ops yk_driver_igmp = {
     .detach = detach,
     .poll = poll_driver,
     .see_stream = see_stream,
+    .last_line = yk_igmp_last_line,
     .refresh = refresh,
     .say = say,
     .describe = describe,

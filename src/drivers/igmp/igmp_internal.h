@@ -53,6 +53,8 @@ void yk_igmp_release_route(struct yk_igmp *self);
 bool yk_igmp_needs_repair(struct yk_igmp *self);
 /* For each poll while yoke-encoder has a process. */
 void yk_igmp_replace_hung_encoder(struct yk_igmp *self);
+/* The driver's `last_line`. */
+void yk_igmp_last_line(void *self, char line[YK_PROCESS_QUOTE_MAX]);
 /* The callback of the screen, the standby and the arrival check. */
 void yk_igmp_stream_changed(void *self);
 

@@ -118,6 +118,16 @@ static void note_end(struct yk_igmp *self, const struct yk_process_end *end)
     self->runs.end = *end;
 }
 
+void yk_igmp_last_line(void *context, char line[YK_PROCESS_QUOTE_MAX])
+{
+    const struct yk_igmp *self = context;
+
+    if (self->encoder == NULL && self->runs.has_failed &&
+        (self->process == NULL || is_young(self))) {
+        yk_process_quote(line, self->runs.end.last_line);
+    }
+}
+
 /* A restart each second must not flood the log. The node logs the fault itself. */
 static enum yk_log_level process_log_level(const struct yk_igmp *self, enum yk_log_level usual)
 {
@@ -269,13 +279,16 @@ static void process_ended(struct yk_igmp *self, const char *how)
 {
     const struct yk_process_end *end = yk_process_end(self->process);
     bool started = end->way != YK_PROCESS_UNSTARTED;
+    char reason[YK_PROCESS_HOW_MAX];
 
+    yk_process_with_last_line(reason, self->process);
     note_end(self, end);
     self->is_retrying = self->encoder != NULL && end->way == YK_PROCESS_EXITED &&
                         end->number == YK_EXIT_NOT_YET &&
                         yk_igmp_encoder_restart_soon(self->encoder);
     self->env.log(self->env.host,
-                  process_log_level(self, self->ending ? YK_LOG_INFO : YK_LOG_WARNING), "%s", how);
+                  process_log_level(self, self->ending ? YK_LOG_INFO : YK_LOG_WARNING), "%s",
+                  reason);
     self->process = NULL;
     if (self->closed != NULL) {
         self->closed(self->env.host);
@@ -291,10 +304,16 @@ static void process_ended(struct yk_igmp *self, const char *how)
         yk_igmp_report_state(self);
     } else {
         self->fault = YK_FAULT_PROCESS_FAILED;
-        yk_refuse(&self->failure, YK_EXIT_CONFIG, "%s%s", how,
-                  started                 ? ""
-                  : self->encoder != NULL ? "; " YK_IGMP_INSTALL_ENCODER
-                                          : "; install it, or correct driver.command");
+        if (self->encoder != NULL) {
+            yk_refuse(&self->failure, YK_EXIT_CONFIG, "%s%s", reason,
+                      started ? "" : "; " YK_IGMP_INSTALL_ENCODER);
+        } else if (started) {
+            yk_refuse(&self->failure, YK_EXIT_CONFIG,
+                      "%s; see the log of yoke-agent@%s on its host", how, self->env.site.node_id);
+        } else {
+            yk_refuse(&self->failure, YK_EXIT_CONFIG, "%s; install it, or correct driver.command",
+                      how);
+        }
         yk_igmp_report_state(self);
     }
 }

@@ -15,8 +15,7 @@
 
 #define READ_MAX 4096         /* bytes read at a time, so that other events are not delayed */
 #define DRAIN_MAX (64 * 1024) /* the most that a pipe holds; read after the process has ended */
-#define HOW_MAX 512
-#define FAMILY_MAX 32 /* most processes checked for being stopped */
+#define FAMILY_MAX 32         /* most processes checked for being stopped */
 
 enum phase {
     SETTLING = 1,
@@ -39,7 +38,7 @@ struct yk_process {
     unsigned handles; /* number of handles that are not closed yet */
     char name[YK_PROCESS_NAME_MAX + 1];
     struct yk_process_end end;
-    char how[HOW_MAX];
+    char how[YK_PROCESS_HOW_MAX];
     size_t line_size;
     bool returned; /* a carriage return was read; the next character starts the line again */
     char line[YK_PROCESS_LINE_MAX];
@@ -136,23 +135,20 @@ static void describe_end(struct yk_process *process)
 
     switch (end->way) {
     case YK_PROCESS_UNSTARTED:
-        snprintf(process->how, HOW_MAX, "cannot start \"%s\": %s", process->name,
+        snprintf(process->how, sizeof process->how, "cannot start \"%s\": %s", process->name,
                  strerror(end->number));
         return;
     case YK_PROCESS_ABANDONED:
-        snprintf(process->how, HOW_MAX, "%s does not exit", process->name);
+        snprintf(process->how, sizeof process->how, "%s does not exit", process->name);
         return;
     case YK_PROCESS_SIGNALLED:
-        snprintf(process->how, HOW_MAX, "%s was killed by signal %d (%s) after %.1f s",
+        snprintf(process->how, sizeof process->how, "%s was killed by signal %d (%s) after %.1f s",
                  process->name, end->number, strsignal(end->number), seconds);
         break;
     case YK_PROCESS_EXITED:
-        snprintf(process->how, HOW_MAX, "%s exited with status %d after %.1f s", process->name,
-                 end->number, seconds);
+        snprintf(process->how, sizeof process->how, "%s exited with status %d after %.1f s",
+                 process->name, end->number, seconds);
         break;
-    }
-    if (end->last_line[0] != 0) {
-        yk_append(process->how, HOW_MAX, ": ", "%s", YK_PROCESS_QUOTE(end->last_line));
     }
 }
 
@@ -413,6 +409,16 @@ pid_t yk_process_id(const struct yk_process *process)
 const char *yk_process_name(const struct yk_process *process)
 {
     return process->name;
+}
+
+const char *yk_process_with_last_line(char out[YK_PROCESS_HOW_MAX],
+                                      const struct yk_process *process)
+{
+    snprintf(out, YK_PROCESS_HOW_MAX, "%s", process->how);
+    if (process->end.last_line[0] != 0) {
+        yk_append(out, YK_PROCESS_HOW_MAX, ": ", "%s", YK_PROCESS_QUOTE(process->end.last_line));
+    }
+    return out;
 }
 
 const struct yk_process_end *yk_process_end(const struct yk_process *process)

@@ -17,6 +17,7 @@
 #define YK_PROCESS_NAME_MAX 64  /* bytes of the program's name in messages */
 #define YK_PROCESS_LINE_MAX 200 /* bytes kept of a line that the command writes */
 #define YK_PROCESS_QUOTE_MAX (2 * YK_PROCESS_LINE_MAX + 1) /* "..." can make a short URL longer */
+#define YK_PROCESS_HOW_MAX 512                             /* bytes of a sentence about its end */
 
 struct yk_process;
 
@@ -53,7 +54,7 @@ struct yk_process_end {
     char last_line[YK_PROCESS_LINE_MAX + 1];
 };
 
-/* Writes a line of a command's output as other hosts may see it: without the secrets of URLs. */
+/* Writes a line of a command's output without the secrets of URLs. Other secrets remain. */
 const char *yk_process_quote(char out[YK_PROCESS_QUOTE_MAX], const char *line);
 #define YK_PROCESS_QUOTE(line) yk_process_quote((char[YK_PROCESS_QUOTE_MAX]){0}, (line))
 
@@ -65,8 +66,8 @@ static inline bool yk_process_ended_alike(const struct yk_process_end *a,
 }
 
 /* Receives the events of a process. `text` is the line for OUTPUT, a sentence about how it
- * ended or why it could not start for ENDED, otherwise "". It is never called from inside a
- * function of this header. */
+ * ended or why it could not start for ENDED, otherwise "". That sentence has none of its output, so
+ * it may be announced. It is never called from inside a function of this header. */
 typedef void (*yk_process_notify)(void *owner, enum yk_process_event event, const char *text);
 
 /* Starts `argv` (see spawn.h), which may be freed afterwards. NULL and `why` when that fails. */
@@ -84,5 +85,9 @@ enum yk_process_state yk_process_state(const struct yk_process *process);
 pid_t yk_process_id(const struct yk_process *process);
 /* The program's name without its directory. */
 const char *yk_process_name(const struct yk_process *process);
+/* Writes the sentence of the event ENDED, followed by the last line of output. For a user's program,
+ * that must stay on this host. To be used during that event. */
+const char *yk_process_with_last_line(char out[YK_PROCESS_HOW_MAX],
+                                      const struct yk_process *process);
 /* How the process ended. To be used during the event ENDED. */
 const struct yk_process_end *yk_process_end(const struct yk_process *process);

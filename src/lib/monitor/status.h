@@ -7,6 +7,8 @@
  *   key: its fingerprint, or null without a key,
  *   up_ms: how long the agent has run; before one announcement interval it may not know all nodes,
  *   retry_ms: time until the driver is called again, or null,
+ *   last_line: what a user's program printed last, only while it fails. It may have a password, so
+ *     it is in no frame and no HTTP response,
  *   seq_bound, kernel_drops, receive_buffer, drops {malformed ... dup},
  *   self: a node object as in `yoke list --json`, without v and type, and with
  *     `also_at`: a second address that uses this node's id, or null,
@@ -30,7 +32,7 @@
  * A process that runs a folder of nodes describes one of them as `self`, lists the others in `nodes`
  * even while the network is down, and adds:
  *   folder: its path,
- *   members: the running nodes, [{"id", "retry_ms"}],
+ *   members: the running nodes, [{"id", "retry_ms", "last_line"}],
  *   `member` in each finding that concerns one node only: its id. The cause "agent" means that its
  *     file was refused.
  *

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "base/process.h"
 #include "cli/context.h"
 #include "config/folder.h"
 #include "diagnosis/diagnosis.h"
@@ -20,6 +21,8 @@ struct yk_local_process {
     char name[128];                     /* its node's id, or its folder */
     char version[YK_LOCAL_VERSION_MAX]; /* the yoke version that it runs; "": unknown */
     char commit[YK_LOCAL_VERSION_MAX];
+    struct yk_id node; /* its only node, or in a folder the one on the command line */
+    char last_line[YK_PROCESS_QUOTE_MAX]; /* of that node's program, while it fails */
 };
 
 /* One node that runs on this host. */
@@ -57,6 +60,8 @@ void yk_local_learn(struct yk_local *local, struct yk_context *context);
 /* Returns what an agent of this host knows of its stream; NULL for another node. */
 const struct yk_stream_seen *yk_local_stream_of(const struct yk_local *local,
                                                 const struct yk_id *node);
+/* Returns the last line of the failing program of a node on this host; "": there is none. */
+const char *yk_local_last_line_of(const struct yk_local *local, const struct yk_id *node);
 /* Prints one line with the yoke versions that the agents run. */
 void yk_local_print_versions(const struct yk_local *local, FILE *out);
 /* Asks the agents again if the tool has listened and received nothing: they may know why by now. */

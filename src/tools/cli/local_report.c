@@ -22,6 +22,14 @@ const struct yk_stream_seen *yk_local_stream_of(const struct yk_local *local,
     return agent != NULL ? &agent->stream : NULL;
 }
 
+const char *yk_local_last_line_of(const struct yk_local *local, const struct yk_id *node)
+{
+    const struct yk_local_agent *agent = find_node(local, node);
+
+    return agent != NULL && yk_id_equal(&agent->process->node, node) ? agent->process->last_line
+                                                                     : "";
+}
+
 static bool is_same_build(const struct yk_local_process *a, const struct yk_local_process *b)
 {
     return strcmp(a->version, b->version) == 0 && strcmp(a->commit, b->commit) == 0;

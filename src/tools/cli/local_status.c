@@ -109,6 +109,13 @@ static void add_node(struct yk_local *local, const struct yk_local_process *proc
     read_stream(&agent->stream, json_object_get(json_object_get(node, "self"), "stream"));
 }
 
+/* `node` is the status itself, or one of its members. */
+static void read_last_line(struct yk_local_process *process, const json_t *node)
+{
+    process->node = read_id(node, "id");
+    copy_text(process->last_line, sizeof process->last_line, node, "last_line");
+}
+
 static bool has_room_for(const struct yk_local *local, enum yk_cause cause)
 {
     unsigned same = 0;
@@ -124,9 +131,7 @@ static void add_findings(struct yk_local *local, const struct yk_local_process *
                          const json_t *status, const char *about)
 {
     const json_t *list = json_object_get(status, "findings");
-    const char *about_id = yk_local_find_called(status, about);
 
-    about = about_id != NULL ? about_id : about;
     for (size_t i = 0; i < json_array_size(list) && local->finding_count < YK_LOCAL_FINDINGS_MAX;
          i++) {
         const json_t *object = json_array_get(list, i);
@@ -157,8 +162,10 @@ bool yk_local_add_process(struct yk_local *local, const json_t *status, const ch
     /* There is room: at most YK_LOCAL_AGENTS_MAX agents are asked. */
     struct yk_local_process *process = &local->processes[local->process_count];
     const json_t *members = json_object_get(status, "members");
+    const char *about_id = yk_local_find_called(status, about);
     yk_time up = read_time(status, "up_ms");
 
+    about = about_id != NULL ? about_id : about;
     copy_text(process->name, sizeof process->name, status, members != NULL ? "folder" : "id");
     for (unsigned i = 0; members != NULL && i < local->process_count; i++) {
         if (strcmp(local->processes[i].name, process->name) == 0) {
@@ -171,9 +178,15 @@ bool yk_local_add_process(struct yk_local *local, const json_t *status, const ch
     copy_text(process->commit, sizeof process->commit, status, "commit");
     if (members == NULL) {
         add_node(local, process, status, status);
+        read_last_line(process, status);
     }
     for (size_t i = 0; i < json_array_size(members); i++) {
-        add_node(local, process, status, json_array_get(members, i));
+        const json_t *member = json_array_get(members, i);
+
+        add_node(local, process, status, member);
+        if (about != NULL && strcmp(about, read_id(member, "id").text) == 0) {
+            read_last_line(process, member);
+        }
     }
     add_findings(local, members != NULL ? process : NULL, status, about);
     return true;

@@ -194,6 +194,20 @@ static void print_source_findings(const struct run *run)
     }
 }
 
+/* No announcement has the output of a user's program, but an agent of this host does. `yoke report`
+ * cuts a line after "command printed". */
+static void add_last_line(struct run *run)
+{
+    const struct yk_id *node = &run->checks.verdict.node;
+    const char *line = yk_local_last_line_of(&run->local, node);
+    struct yk_check *failed = &run->checks.checks[run->checks.count - 1];
+
+    if (failed->verdict == YK_CHECK_BROKEN && line[0] != '\0') {
+        yk_append(failed->text, sizeof failed->text, "; ", "%s's command printed \"%s\"",
+                  node->text, line);
+    }
+}
+
 static int walk(struct run *run, const struct yk_options *options, struct yk_refusal *why)
 {
     struct yk_problems problems = {0};
@@ -222,6 +236,7 @@ static int walk(struct run *run, const struct yk_options *options, struct yk_ref
     run->facts.newest = yk_observer_version(run->context->observer, &run->facts.consumer, NULL);
     run->facts.now = yk_now();
     whole = yk_path_check(&run->checks, &run->facts);
+    add_last_line(run);
     /* A host with a problem of its own cannot judge the others. */
     if (!run->checks.is_host_at_fault && !yk_problems_find(&problems, &run->facts.site->peers)) {
         yk_print_error("out of memory");

@@ -21,7 +21,7 @@ static uv_loop_t loop;
 static struct yk_process *process;
 static bool settled, overdue, ended;
 static char said[TEXT_MAX]; /* all lines, each with a "|" after it */
-static char how[TEXT_MAX];
+static char how[TEXT_MAX], reason[YK_PROCESS_HOW_MAX];
 static char path[] = "/tmp/yoke-test-XXXXXX"; /* where the process writes */
 static bool made;
 
@@ -38,6 +38,9 @@ static void tell(void *owner, enum yk_process_event event, const char *text)
     if (event == YK_PROCESS_ENDED) {
         ck_assert(!ended);
         ended = true;
+        if (process != NULL) { /* one test has two */
+            yk_process_with_last_line(reason, process);
+        }
         process = NULL;
         snprintf(how, sizeof how, "%s", text);
     }
@@ -214,13 +217,15 @@ START_TEST(the_last_words_are_the_reason)
 {
     start_script("echo one; printf 'No display: set DISPLAY' >&2; exit 1 # %s");
     expect_ended("sh exited with status 1 after ");
-    ck_assert_msg(strstr(how, " s: No display: set DISPLAY") != NULL, "%s", how);
+    ck_assert_msg(strstr(reason, " s: No display: set DISPLAY") != NULL, "%s", reason);
+    ck_assert_msg(strstr(how, "DISPLAY") == NULL, "%s", how);
     ck_assert_str_eq(said, "one|No display: set DISPLAY|");
     start_script("printf '10 s\\r11 s\\r\\n\\n\\033\\377x\\rwrong\\n'; exit 0 # %s");
     expect_ended("status 0");
     ck_assert_str_eq(said, "11 s|wrong|"); /* as a terminal shows it */
     start_script("head -c 1000 /dev/zero | tr '\\0' y; exit 0 # %s");
-    expect_ended(" s: yyy");
+    expect_ended("status 0");
+    ck_assert_msg(strstr(reason, " s: yyy") != NULL, "%s", reason);
     ck_assert_uint_eq(strlen(said), YK_PROCESS_LINE_MAX + 1);
 }
 END_TEST

@@ -9,8 +9,11 @@ void yk_usbip_daemon_init(struct yk_usbip_daemon *daemon, const struct yk_driver
         (struct yk_usbip_daemon){.env = env, .owner = owner, .changed = changed, .port = port};
 }
 
-static void on_end(struct yk_usbip_daemon *daemon, const char *text)
+static void on_end(struct yk_usbip_daemon *daemon)
 {
+    char text[YK_PROCESS_HOW_MAX];
+
+    yk_process_with_last_line(text, daemon->process);
     daemon->env->log(daemon->env->host, daemon->stopping ? YK_LOG_INFO : YK_LOG_WARNING, "%s",
                      text);
     if (yk_process_end(daemon->process)->way == YK_PROCESS_UNSTARTED) {
@@ -42,7 +45,7 @@ static void on_process(void *owner, enum yk_process_event event, const char *tex
     struct yk_usbip_daemon *daemon = owner;
 
     if (event == YK_PROCESS_ENDED) {
-        on_end(daemon, text);
+        on_end(daemon);
     } else if (event == YK_PROCESS_OUTPUT) {
         log_output(daemon->env, text);
         return;
