@@ -82,7 +82,7 @@ def test_sockets_are_written_without_their_devices(lab):
         },
         "the driver",
     )
-    true(WARNING in done.err and len(done.err.splitlines()) == 1 and "warning" not in done.out, repr(done))
+    true(done.err == "" and "warning" not in done.out, repr(done))
 
 
 def test_hubs_and_missing_sockets_are_explained(lab):
@@ -168,6 +168,7 @@ def test_a_source_is_plain_by_choice_or_in_an_open_site(lab):
     for node_id, done in (("a", chosen), ("b", in_open_site)):
         driver = written(box, node_id)["driver"]
         equal((driver["usbipd"], "encrypt" in driver, WARNING in done.err), (True, False, True), node_id)
+    true(len(chosen.err.splitlines()) == 1 and "warning" not in chosen.out, repr(chosen))
 
 
 def test_a_usbipd_is_reported_to_an_encrypted_source(lab):
