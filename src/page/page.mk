@@ -39,7 +39,7 @@ CONTROL_SCRIPTS += $(addprefix control/devices/,entries.js edits.js displays.js 
 CONTROL_STYLES += control/devices/tab.css
 
 # Boxes
-CONTROL_SCRIPTS += $(addprefix control/boxes/,requests.js waiting.js adoption.js computer_list.js node_fields.js trial.js node_dialogs.js maintenance.js authority.js update.js panel.js remedies.js appliances.js add_menu.js)
+CONTROL_SCRIPTS += $(addprefix control/boxes/,requests.js waiting.js adoption.js computer_list.js encryption.js node_fields.js trial.js node_dialogs.js maintenance.js authority.js update.js panel.js remedies.js appliances.js add_menu.js)
 CONTROL_SCRIPTS += control/boxes/replacement.js control/boxes/screen_links.js
 CONTROL_STYLES += control/boxes/boxes.css
 CONTROL_SCRIPTS += control/boxes/continued.js

@@ -3,7 +3,7 @@
 from box_host import BoxHost
 from case import Skip, equal, true
 from continuing import Owner, destroy
-from engineer import dialog
+from engineer import choose, dialog
 from lab import BUILD, Lab, wait_for
 from networks import keep
 from presenter import Presenter, slide
@@ -28,7 +28,7 @@ def add_in_the_page(lab: Lab, owner: Owner, first: BoxHost, other: BoxHost) -> N
                 [first.id],
                 "the boxes",
             )
-            admin.press("[data-member=encrypt]")
+            choose(admin, "This site's screens, except browsers", "[data-member=encrypt]")
             admin.audit("the dialog")
             keep(admin, "add-laptop")
         admin.wait_text(".box-panel", "Type Laptop")

@@ -423,6 +423,53 @@ def test_a_database_of_0_3_0_has_only_names_and_types(lab):
     equal(driver(spare, heir(menu, spare)).get("encrypt"), True, "an encrypted source stays so")
 
 
+def test_who_can_watch_a_source_survives_and_only_a_choice_is_plain(lab):
+    site = Site(lab)
+    bar, spare = site.adopt(site.box("bar"), name="Bar TV"), site.box("spare")
+    # Name: "encrypt" when it is added, and on the new box. The export of the last four is edited below.
+    sources = {
+        "Site": (None, None),
+        "Players": (True, True),
+        "Anyone": (False, False),
+        "Default of 0.9.0": (False, None),
+        "Encrypted on 0.9.0": (True, True),
+        "Site since its export": (None, None),
+        "Players since its export": (True, True),
+    }
+    exports = {
+        "Default of 0.9.0": {"encrypt": False, "encryption": None},
+        "Encrypted on 0.9.0": {"encryption": None},
+        "Site since its export": {"encrypt": False, "encryption": "none"},
+        "Players since its export": {"encrypt": None, "encryption": "site"},
+    }
+    nodes = {name: site.add(bar, name, "test", encrypt=encrypt) for name, (encrypt, _) in sources.items()}
+    for node in nodes.values():
+        site.wait_saved(node)
+        wait_for(f"the formats of {node}", lambda node=node: site.control.devices()[node]["formats"])
+    equal(
+        [site.stored("box_nodes")[nodes[name]]["export"]["encryption"] for name in ("Site", "Players", "Anyone")],
+        ["site", "players", "none"],
+        "the exports",
+    )
+    site.switch_off(bar)
+    site.control.process.stop()
+    with contextlib.closing(sqlite3.connect(site.control.database)) as database, database:
+        for name, patch in exports.items():
+            database.execute(
+                "UPDATE records SET value = json_patch(value, ?) WHERE kind = 'box_nodes' AND key = ?",
+                (json.dumps({"export": patch}), nodes[name]),
+            )
+    site.control.start().devices()
+
+    site.adopt(spare, replaces=bar.id)
+    equal(site.settled(spare), dict.fromkeys(sources, ("restored", None)), "the report")
+    equal(
+        {name: driver(spare, heir(node, spare)).get("encrypt") for name, node in nodes.items()},
+        {name: encrypt for name, (_, encrypt) in sources.items()},
+        "the sources on the new box",
+    )
+
+
 def test_the_first_box_is_replaced_after_a_restore(lab):
     office, spare = (BoxHost(lab, name, encoder=FAKE_ENCODER).boot() for name in ("office", "spare"))
     owner = Owner(lab, office)
@@ -498,12 +545,13 @@ def test_a_moved_disk_keeps_its_cameras_and_files(lab):
     old, url = box.id, "rtsp://me:secret@127.0.0.1/door?token=1"
     door, menu = site.add(box, "Door", "stream", url=url, encrypt=True), FileSource(site.client, box)
     yard, shed = (site.add(box, name, "stream", url=url, encrypt=True) for name in ("Yard", "Shed"))
+    others = {site.add(box, f"Gate {encrypt}", "stream", url=url, encrypt=encrypt): encrypt for encrypt in (None, False)}
     iptv = site.add(box, "IPTV", "stream", **IPTV)
     menu.upload("a.jpg", JPEG)
     site.wait_saved(menu.id, listed)
     site.switch_off(box)
     boot_as_copy(box)
-    for node in (yard, shed, iptv):
+    for node in (yard, shed, iptv, *others):
         site.call("PUT", f"/sources/{node}", {"number": None})
 
     site.adopt(box, replaces=old)
@@ -513,7 +561,7 @@ def test_a_moved_disk_keeps_its_cameras_and_files(lab):
     equal(([file["name"] for file in menu.listing()["files"]], menu.listing()["lost"]), (["a.jpg"], []), "the files")
     nodes = site.call("GET", f"/boxes/{box.id}")["nodes"]
     true(
-        {node["id"] for node in nodes if node["type"] == "kept"} == {yard, shed, iptv}
+        {node["id"] for node in nodes if node["type"] == "kept"} == {yard, shed, iptv, *others}
         and "secret" not in json.dumps(nodes),
         nodes,
     )
@@ -524,6 +572,8 @@ def test_a_moved_disk_keeps_its_cameras_and_files(lab):
     )
     restored = driver(box, site.add(box, "Yard", "stream", kept=yard))
     equal((restored["source"], restored["encrypt"]), (url, True), "a camera that is restored by hand")
+    for kept, encrypt in others.items():
+        equal(driver(box, site.add(box, f"Gate {encrypt}", "stream", kept=kept)).get("encrypt"), encrypt, "its choice")
     check_iptv(box, site.add(box, "IPTV", "stream", kept=iptv))
     site.call("DELETE", f"/boxes/{box.id}/nodes/{shed}")
     equal(list((box.state_file.parent / "kept").iterdir()), [], "the cameras that are set aside")

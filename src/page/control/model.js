@@ -208,6 +208,9 @@ function isOutOfReach(screen, source) {
 /** @param {{id: string, formats?: string[] | null} | undefined} source */
 const isEncrypted = (source) => Boolean(source?.formats?.includes("sealed"));
 
+/** @type {(decodes: string[], formats: string[]) => boolean} */
+const sharesFormat = (decodes, formats) => formats.some((format) => decodes.includes(format));
+
 /**
  * Why the screen cannot play the source, as the API names it. Formats that are not announced fit all unencrypted ones.
  * @param {DeviceInNetwork & {decodes?: string[] | null, system?: string}} screen
@@ -223,7 +226,7 @@ function playObstacle(screen, sourceId) {
   if (source?.system) {
     return source.system === screen.system ? null : "cannot-decode";
   }
-  return !decodes || !source?.formats || source.formats.some((format) => decodes.includes(format)) ? null : "cannot-decode";
+  return !decodes || !source?.formats || sharesFormat(decodes, source.formats) ? null : "cannot-decode";
 }
 
 // True when these screens include more of the source's kind than the server says it can serve.

@@ -134,6 +134,23 @@ function sentencesOf(screen) {
   ].filter(Boolean).join(" ");
 }
 
+/**
+ * How to change who can watch a source: in its form if a box runs it, and otherwise in a shell.
+ * @type {(source: Device, audience: Audience, option: string) => string}
+ */
+const audienceRemedy = (source, { title }, option) => source.box
+  ? `an admin can change the source's "Who can watch" to "${title}"`
+  : `an admin can run "yoke change ${source.id} ${option}" on the source's host`;
+
+/** @param {Device} source */
+const plainRemedy = (source) =>
+  audienceRemedy(source, AUDIENCES.none, "--plain") + (source.box ? "" : "; anyone on the network can then watch");
+
+/** @type {(screen: ScreenView | undefined, source: Device) => string} */
+const cannotDecryptText = (screen, source) => `cannot decrypt ${sourceName(source.id)} ` + (screen?.decodes?.includes("browser")
+  ? `in a browser; ${audienceRemedy(source, AUDIENCES.site, "--reset encrypt")}`
+  : `without yoke's own player, 0.3.0 or later; for another player, ${plainRemedy(source)}`);
+
 // Why a line of a switch did not go, or null when it went.
 function refusalText(line) {
   const screen = model.screens.get(line.screen);
@@ -157,8 +174,8 @@ function refusalText(line) {
     return screen?.kind === "usb" ? "requires a USB source" : "requires a video source";
   case "cannot-decode": {
     const source = line.set?.fallback ?? line.source;
-    return isEncrypted(model.sources.get(source)) && !screen?.device && !screen?.system
-      ? `cannot decrypt ${sourceName(source)} ${screen?.decodes?.includes("browser") ? "in a browser" : "without yoke's own player, 0.3.0 or later"}` : "cannot decode " + sourceName(source);
+    const isOfEncryption = isEncrypted(model.sources.get(source)) && !screen?.device && (!screen?.system || screen.decodes);
+    return isOfEncryption ? cannotDecryptText(screen, model.sources.get(source)) : "cannot decode " + sourceName(source);
   }
   case "other-network":
     return `cannot receive ${sourceName(line.set?.fallback ?? line.source)} from another network`;

@@ -121,17 +121,10 @@ const NODE_TYPES = (() => {
 
   /** @type {(fieldsOf: (stored: Stored) => NodeFields) => (stored: Stored) => NodeFields} */
   const withEncryption = (fieldsOf) => (stored) => {
-    const [fields, encrypt] = [fieldsOf(stored), flag(stored, "encrypt", "Encrypt the video sent to screens")];
-    const box = encrypt.control;
-    const hint = note("Only this site's screens can show it. They need yoke's own player, 0.3.0 or later.");
-    const update = () => {
-      setHidden(hint.root, !box.checked);
-      setHidden(encrypt.root, Boolean(fields.isMulticast?.()) && !box.checked && !stored.encrypt);
-    };
-    box.addEventListener("input", update);
-    fields.root.addEventListener("input", update);
-    update();
-    return { ...fields, ...rows(fields, encrypt, hint) };
+    const fields = fieldsOf(stored);
+    const encryption = encryptionField(stored, () => Boolean(fields.isMulticast?.()));
+    fields.root.addEventListener("input", encryption.update);
+    return { ...fields, ...rows(fields, encryption) };
   };
 
   /**
@@ -545,7 +538,7 @@ const NODE_TYPES = (() => {
       ...rows(
         roomField(room),
         note(
-          "A source with a room cannot be shown in other rooms. For private slides, also encrypt the video, unless browser screens must show them.",
+          "A source with a room cannot be shown in other rooms.",
         ),
         laptop(),
       ),

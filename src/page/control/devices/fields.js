@@ -291,7 +291,11 @@ const DEVICE_FIELDS = (() => {
       ),
     },
     stream: {
-      ...fact("Stream address", (/** @type {Device & {stream_url?: string}} */ source) => source.stream_url ?? ""),
+      ...fact("Stream address", (/** @type {Device & {stream_url?: string}} */ source) =>
+        isAdmin() && isEncrypted(source) ? "None" : (source.stream_url ?? ""),
+      ),
+      note: (source) =>
+        isEncrypted(source) ? "The video is encrypted. " + sentence(`for VLC or a TV, ${plainRemedy(source)}`) : "",
       create: () => make("span", "stream-address"),
     },
     preview: {

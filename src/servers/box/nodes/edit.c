@@ -85,6 +85,19 @@ static void set_power(struct line *line, const struct yk_box_form *form)
     }
 }
 
+/* The file of a multicast stream must not have the member at all. */
+static void set_encryption(struct line *line, const struct yk_box_form *form)
+{
+    if (!form->encrypt.is_given && form->multicast.port == 0) {
+        return;
+    }
+    if (form->multicast.port == 0 && form->encryption != YK_ENCRYPTION_SITE) {
+        add_option(line, form->encryption == YK_ENCRYPTION_NONE ? "plain" : "encrypt", NULL);
+    } else if (json_is_boolean(json_object_get(form->stored.view, "encrypt"))) {
+        set(line, "encrypt", "");
+    }
+}
+
 /* Input, token and password go through standard input, where other users cannot see them. */
 static void set_form(struct line *line, const struct yk_box_form *form)
 {
@@ -117,6 +130,7 @@ static void set_form(struct line *line, const struct yk_box_form *form)
         add_option(line, "link-sha256", form->link_hash.hex);
     }
     YK_BOX_FIELDS(SET_FIELD)
+    set_encryption(line, form);
     set_power(line, form);
 }
 

@@ -111,6 +111,11 @@ static json_t *make_arguments(const struct order *order)
     for (size_t i = 0; i < sizeof local_fields / sizeof *local_fields; i++) {
         json_object_del(arguments, local_fields[i]);
     }
+    /* An export of 0.9.0 has no "encryption", and says false where nobody has chosen. */
+    if (json_is_false(json_object_get(arguments, "encrypt")) &&
+        strcmp(yk_box_text_of(order->export, "encryption"), "none") != 0) {
+        json_object_del(arguments, "encrypt");
+    }
     if (type_of(kept) == YK_BOX_NODE_KEPT) {
         json_object_del(arguments, "url");
         json_object_set_new(arguments, "kept", json_string(kept));

@@ -173,7 +173,18 @@ static void keep_selection(struct yk_box_form *form, const struct yk_igmp_media 
     }
 }
 
-/* A kept stream or page supplies the address, and stays encrypted. */
+/* Unlike in the other boolean fields, null differs from false. */
+static enum yk_encryption read_encryption(const json_t *object)
+{
+    const json_t *encrypt = json_object_get(object, "encrypt");
+
+    if (!json_is_boolean(encrypt)) {
+        return YK_ENCRYPTION_SITE;
+    }
+    return json_is_true(encrypt) ? YK_ENCRYPTION_PLAYERS : YK_ENCRYPTION_NONE;
+}
+
+/* A kept stream or page supplies the address, and keeps its encryption. */
 static bool resolve_kept(struct yk_box_form *form, struct yk_box_reply *reply)
 {
     struct yk_box_node kept;
@@ -184,8 +195,9 @@ static bool resolve_kept(struct yk_box_form *form, struct yk_box_reply *reply)
     if (!yk_box_node_read(&kept, form->kept.text, reply)) {
         return false;
     }
-    if (!form->encrypt.is_given && json_is_true(json_object_get(kept.view, "encrypt"))) {
-        form->encrypt = (struct yk_box_value){.is_given = true, .number = 1};
+    if (!form->encrypt.is_given) {
+        form->encrypt.is_given = true;
+        form->encryption = read_encryption(kept.view);
     }
     json_decref(kept.view);
     if (kept.type != YK_BOX_NODE_KEPT) {
@@ -321,7 +333,8 @@ static bool resolve(struct yk_box_form *form, const json_t *arguments, struct yk
                        "a Laptop source must run on the control server's box; add it there");
     case YK_BOX_NODE_USB:
         if (form->stored.view == NULL) { /* a new source is always encrypted */
-            form->encrypt = (struct yk_box_value){.is_given = true, .number = 1};
+            form->encrypt.is_given = true;
+            form->encryption = YK_ENCRYPTION_PLAYERS;
         }
         return json_array_size(form->devices.array) > 0 ||
                (!form->devices.is_given && form->stored.view != NULL) ||
@@ -357,6 +370,8 @@ bool yk_box_form_read(struct yk_box_form *form, const struct yk_box_request *req
     for (size_t i = 0; fields[i].name != NULL && good; i++) {
         good = check_field(form, i, request, reply);
     }
+    form->encryption =
+        read_encryption(form->encrypt.is_given ? request->arguments : form->stored.view);
     return good && (request->verb != YK_BOX_ADD || check_name(form, reply)) &&
            check_tuner(YK_BOX_FORM_TEXT(form, tuner), reply) &&
            resolve(form, request->arguments, reply) &&

@@ -46,10 +46,9 @@ static bool check_fields(const struct yk_box_form *form, struct yk_box_reply *re
         return yk_box_fail(reply, YK_BOX_INVALID, unused, "%s: " NOT_MULTICAST "leave it empty",
                            unused);
     }
-    if (form->encrypt.is_given ? form->encrypt.number != 0
-                               : json_is_true(json_object_get(form->stored.view, "encrypt"))) {
+    if (form->encryption == YK_ENCRYPTION_PLAYERS) {
         return INVALID("encrypt",
-                       NOT_MULTICAST "turn it off, or use the device's RTSP or SRT address");
+                       NOT_MULTICAST "set it to null, or use the device's RTSP or SRT address");
     }
     return !has_text(&form->language) ||
            yk_language_parse((char[YK_LANGUAGE_MAX]){0}, form->language.text) ||

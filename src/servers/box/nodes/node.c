@@ -252,11 +252,27 @@ static enum yk_box_node_type read_document(struct yk_box_node *node, const json_
                : read_source(node, driver);
 }
 
+/* "encrypt" is null for the default, so that a client that sends it back changes nothing. */
+static void show_encryption(struct yk_box_node *node, const json_t *driver)
+{
+    static const char *const names[] = {[YK_ENCRYPTION_SITE] = "site",
+                                        [YK_ENCRYPTION_PLAYERS] = "players",
+                                        [YK_ENCRYPTION_NONE] = "none"};
+
+    show(node, "encrypt", copy(driver, "encrypt"));
+    show(node, "encryption", json_string(names[yk_encryption_of(driver)]));
+}
+
 static void show_fields(struct yk_box_node *node, const json_t *driver)
 {
     for (size_t i = 0; i < sizeof fields / sizeof *fields; i++) {
-        if (fields[i].member != NULL && yk_box_node_types[node->type].can_change &&
-            yk_box_node_takes(node, i, YK_BOX_CHANGE)) {
+        if (!yk_box_node_types[node->type].can_change ||
+            !yk_box_node_takes(node, i, YK_BOX_CHANGE)) {
+            continue;
+        }
+        if (strcmp(fields[i].name, "encrypt") == 0) {
+            show_encryption(node, driver);
+        } else if (fields[i].member != NULL) {
             json_t *value = copy(driver, fields[i].member);
 
             show(node, fields[i].name,

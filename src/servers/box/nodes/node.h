@@ -4,6 +4,7 @@
 #include "box/link/arguments.h"
 #include "box/link/form.def"
 #include "media/encoder_settings.h"
+#include "media/encryption.h"
 #include "media/multicast.h"
 
 /* Has the node files of a moved disk's streams, which only root may read. */

@@ -302,6 +302,27 @@ START_TEST(a_spare_transmitter_gets_the_screens_of_the_dead_one)
 }
 END_TEST
 
+START_TEST(a_spare_source_is_for_the_same_screens_as_the_dead_one)
+{
+    static const char *const media[] = {
+        "{\"group\":\"239.10.0.5\",\"port\":5004}",
+        "{\"group\":\"239.10.0.5\",\"port\":5004,\"seal\":\"x\"}",
+        "{\"browsers\":true,\"group\":\"239.10.0.5\",\"port\":5004,\"seal\":\"x\"}"};
+
+    open_rack();
+    for (size_t dead = 0; dead < 3; dead++) {
+        for (size_t spare = 0; spare < 3; spare++) {
+            bar_node("sat")->media = media[dead];
+            bar_node("pc")->media = media[spare];
+            plug("sat", true);
+            plug("pc", true);
+            trace_switch_off("sat");
+            ck_assert_str_eq(spares_of("sources", "sat"), dead == spare ? "pc" : "");
+        }
+    }
+}
+END_TEST
+
 START_TEST(nothing_is_replaceable_until_a_new_server_has_listened)
 {
     open_rack();
@@ -451,6 +472,7 @@ int main(void)
         the_answer_names_a_failed_transmitter,
         a_spare_receiver_gets_all_that_the_dead_one_had,
         a_spare_transmitter_gets_the_screens_of_the_dead_one,
+        a_spare_source_is_for_the_same_screens_as_the_dead_one,
         nothing_is_replaceable_until_a_new_server_has_listened,
         a_stream_learns_of_a_new_spare,
         an_import_sets_rooms_and_numbers_and_can_be_repeated,

@@ -21,6 +21,17 @@ static const char *name_of(const struct yk_control *control, const struct yk_hei
     return yk_device_name(yk_device_find(control, is_handed_over ? heir->id : heir->former));
 }
 
+/* A shell may have changed the source since its export, so the stricter of the two counts. */
+static void keep_encrypted(json_t *export, yk_formats announced)
+{
+    if (announced == YK_FORMAT_SEALED) {
+        json_object_update_new(export,
+                               json_pack("{s:b, s:s}", "encrypt", true, "encryption", "players"));
+    } else if ((announced & YK_FORMAT_SEALED) != 0 && !yk_flag_of(export, "encrypt")) {
+        json_object_update_new(export, json_pack("{s:n, s:s}", "encrypt", "encryption", "site"));
+    }
+}
+
 /* Returns a new object. Without an export, the device's announcements are all that is known. */
 static json_t *export_of(const struct yk_control *control, const struct yk_heir *heir)
 {
@@ -30,8 +41,8 @@ static json_t *export_of(const struct yk_control *control, const struct yk_heir 
     json_object_update_missing(export, heir->export);
     json_object_update_missing(
         export, json_object_get(yk_record(control, YK_BOX_NODES, heir->former), "export"));
-    if (former != NULL && former->formats == YK_FORMAT_SEALED) {
-        json_object_set(export, "encrypt", json_true());
+    if (former != NULL && former->role == YK_ROLE_PRODUCER) {
+        keep_encrypted(export, former->formats);
     }
     if (yk_text_is(heir->type, "test")) {
         json_object_update_missing_new(export, json_pack("{s:s}", "size", YK_BOX_TEST_SIZE));

@@ -4,7 +4,6 @@
 #include "control/core/model/desks.h"
 #include "control/core/model/wall_record.h"
 #include "core/wire/adopted.h"
-#include "diagnosis/decoding.h"
 
 #define REUSE_TIME (250 * YK_MS)
 
@@ -103,6 +102,15 @@ static json_t *current_cache(struct yk_control *control)
     return yk_record(control, "spares", "all");
 }
 
+/* Two encrypted sources share a format even if browser screens can show only one of them. */
+static bool formats_fit(const struct yk_device *dead, const struct yk_device *spare)
+{
+    if (dead->role == YK_ROLE_PRODUCER && (dead->formats & YK_FORMAT_SEALED) != 0) {
+        return spare->formats == dead->formats;
+    }
+    return spare->formats == 0 || dead->formats == 0 || (spare->formats & dead->formats) != 0;
+}
+
 /* A receiver that is tuned to a source may be a working TV that was never switched. The two can be
  * told apart only where the TVs are in rooms. */
 static bool fits(const struct yk_device *dead, const struct yk_device *spare)
@@ -111,7 +119,7 @@ static bool fits(const struct yk_device *dead, const struct yk_device *spare)
            spare->place.network == dead->place.network &&
            (spare->position.source.size == 0 || dead->room != NULL) &&
            yk_id_equal(&spare->traits.system, &dead->traits.system) &&
-           yk_formats_fit(spare->formats, dead->formats);
+           formats_fit(dead, spare);
 }
 
 static json_t *find_fitting(const struct yk_rights *rights, const struct yk_device *device,
