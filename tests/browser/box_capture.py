@@ -17,7 +17,7 @@ DETAIL = (
 UNTOUCHED = """
     const fields = NODE_TYPES.capture.fields(arguments[0]);
     return [true, undefined, true].map((can_auto_size) => {
-      fields.offer({can_auto_size, capture_devices: [], sound_inputs: []});
+      fields.offer({can_auto_size, capture_devices: [], sound_inputs: [], nodes: []});
       return fields.read();
     });"""
 # The sound that a form sends for a card with sound, for one without, and for the first again; then after a refresh.
@@ -35,6 +35,16 @@ SOUNDS = """
     const sent = ["a", "b", "a"].map((card) => choose("device", card));
     fields.offer(box);
     return [...sent, fields.read().sound_input ?? null];"""
+
+# Whether a form ticks low delay once it has sound, and what it sends before and after a press on that.
+LOW_DELAY = """
+    const [type, stored] = arguments;
+    const fields = NODE_TYPES[type].fields(stored), control = (member) => fields.root.querySelector(`[data-member="${member}"]`);
+    fields.offer({can_low_delay: true, capture_devices: [], sound_inputs: [{id: "mic", name: "Mic"}], nodes: [{id: "pc-input"}]});
+    Object.assign(control("sound_input"), {value: "mic"}).dispatchEvent(new Event("change"));
+    const sent = [control("low_delay").checked, fields.read().low_delay];
+    control("low_delay").click();
+    return [...sent, fields.read().low_delay];"""
 
 
 def try_and_save(admin, action, answer):
@@ -84,6 +94,12 @@ def check_a_reduced_picture(venue, admin, box, card):
 
 
 def check_low_delay(admin, box, card):
+    for kind, stored, is_default in (
+        ("computer", {}, True),
+        ("capture", {"id": "pc", "type": "capture"}, True),
+        ("capture", {"id": "sky", "type": "capture"}, False),
+    ):
+        equal(admin.run(LOW_DELAY, kind, stored), [is_default, is_default, not is_default], f"{kind} {stored}")
     equal(driver(box, card).get("low_delay"), None, "the default")
     admin.activate("Change")
     admin.press(field("low_delay"))

@@ -352,7 +352,9 @@ const NODE_TYPES = (() => {
       ...hardwareOptions(box.sound_inputs),
     ]);
     const lowDelay = flag(stored, "low_delay", "Low delay: for a mouse or a game; needs a sound input");
+    const isComputer = () => stored.has_own_size || offered.nodes.some(({ id }) => id === stored.id + "-input");
     const followSound = () => {
+      lowDelay.control.checked ||= lowDelay.control.disabled && isComputer(); // it gets its first sound
       lowDelay.control.disabled = sound.control.value === "";
       lowDelay.control.checked &&= !lowDelay.control.disabled;
       lowDelay.root.classList.toggle("quiet", lowDelay.control.disabled);
@@ -369,7 +371,9 @@ const NODE_TYPES = (() => {
     card.control.addEventListener("change", () => offer(offered));
     sound.control.addEventListener("change", () => (isChosen = true));
     sound.control.addEventListener("change", followSound);
-    return { ...rows(sound, lowDelay), offer };
+    const all = rows(sound, lowDelay);
+    const statesLowDelay = () => sound.read().sound_input && !lowDelay.root.hidden; // its default depends on the source
+    return { ...all, offer, read: () => ({ ...all.read(), ...(statesLowDelay() && { low_delay: lowDelay.control.checked }) }) };
   }
 
   /**

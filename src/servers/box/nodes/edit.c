@@ -129,6 +129,9 @@ static void set_form(struct line *line, const struct yk_box_form *form)
         add_option(line, form->stored.view == NULL ? "browser" : "renew-link", NULL);
         add_option(line, "link-sha256", form->link_hash.hex);
     }
+    if (form->declines_low_delay) {
+        add_option(line, "no-low-delay", NULL);
+    }
     YK_BOX_FIELDS(SET_FIELD)
     set_encryption(line, form);
     set_power(line, form);

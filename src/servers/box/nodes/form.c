@@ -372,6 +372,9 @@ bool yk_box_form_read(struct yk_box_form *form, const struct yk_box_request *req
     }
     form->encryption =
         read_encryption(form->encrypt.is_given ? request->arguments : form->stored.view);
+    form->declines_low_delay = json_is_false(json_object_get(request->arguments, "low_delay")) &&
+                               form->sound_input.is_given &&
+                               yk_box_text_of(form->stored.view, "sound_input")[0] == '\0';
     return good && (request->verb != YK_BOX_ADD || check_name(form, reply)) &&
            check_tuner(YK_BOX_FORM_TEXT(form, tuner), reply) &&
            resolve(form, request->arguments, reply) &&

@@ -17,6 +17,7 @@ struct yk_box_form {
     char fingerprint[YK_TLS_FINGERPRINT_SIZE]; /* the resulting "driver.certificate" */
     bool drops_former;                         /* removes "driver.former_certificate" */
     enum yk_encryption encryption;             /* the resulting "driver.encrypt" */
+    bool declines_low_delay;                   /* which a computer gets with its first sound */
     struct yk_tv_channel channel;              /* the resulting "driver.first_channel" */
     struct yk_igmp_media multicast;            /* as in `stored`; without the language */
     struct yk_encoder_settings page;           /* all resulting settings of a web page */
