@@ -545,7 +545,9 @@ def test_a_moved_disk_keeps_its_cameras_and_files(lab):
     old, url = box.id, "rtsp://me:secret@127.0.0.1/door?token=1"
     door, menu = site.add(box, "Door", "stream", url=url, encrypt=True), FileSource(site.client, box)
     yard, shed = (site.add(box, name, "stream", url=url, encrypt=True) for name in ("Yard", "Shed"))
-    others = {site.add(box, f"Gate {encrypt}", "stream", url=url, encrypt=encrypt): encrypt for encrypt in (None, False)}
+    others = {
+        site.add(box, f"Gate {encrypt}", "stream", url=url, encrypt=encrypt): encrypt for encrypt in (None, False)
+    }
     iptv = site.add(box, "IPTV", "stream", **IPTV)
     menu.upload("a.jpg", JPEG)
     site.wait_saved(menu.id, listed)

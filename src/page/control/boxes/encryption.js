@@ -77,7 +77,9 @@ function encryptionField(stored, isMulticast) {
     setHidden(choice, isMulticast());
     setText(
       hint,
-      isMulticast() ? "Anyone on the network can watch a multicast stream. The box cannot encrypt it." : (audience?.hint ?? ""),
+      isMulticast()
+        ? "Anyone on the network can watch a multicast stream. The box cannot encrypt it."
+        : (audience?.hint ?? ""),
     );
     setText(warning, stored.id && audience?.formats ? blankedText(stored.id, audience.formats) : "");
     setHidden(warning, !warning.textContent);

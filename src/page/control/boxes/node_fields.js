@@ -373,7 +373,11 @@ const NODE_TYPES = (() => {
     sound.control.addEventListener("change", followSound);
     const all = rows(sound, lowDelay);
     const statesLowDelay = () => sound.read().sound_input && !lowDelay.root.hidden; // its default depends on the source
-    return { ...all, offer, read: () => ({ ...all.read(), ...(statesLowDelay() && { low_delay: lowDelay.control.checked }) }) };
+    return {
+      ...all,
+      offer,
+      read: () => ({ ...all.read(), ...(statesLowDelay() && { low_delay: lowDelay.control.checked }) }),
+    };
   }
 
   /**
@@ -539,13 +543,7 @@ const NODE_TYPES = (() => {
     const room = selectOf([["", "Choose a room"], ...roomOptions(), ["*", "All rooms"]]);
     room.required = true;
     return {
-      ...rows(
-        roomField(room),
-        note(
-          "A source with a room cannot be shown in other rooms.",
-        ),
-        laptop(),
-      ),
+      ...rows(roomField(room), note("A source with a room cannot be shown in other rooms."), laptop()),
       added({ id, name }) {
         if (room.value !== "*") {
           // Unlike an edit of the room, this works before the server has heard the source.

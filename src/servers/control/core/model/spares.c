@@ -118,8 +118,7 @@ static bool fits(const struct yk_device *dead, const struct yk_device *spare)
     return spare != NULL && spare->role == dead->role && spare->kind == dead->kind &&
            spare->place.network == dead->place.network &&
            (spare->position.source.size == 0 || dead->room != NULL) &&
-           yk_id_equal(&spare->traits.system, &dead->traits.system) &&
-           formats_fit(dead, spare);
+           yk_id_equal(&spare->traits.system, &dead->traits.system) && formats_fit(dead, spare);
 }
 
 static json_t *find_fitting(const struct yk_rights *rights, const struct yk_device *device,
