@@ -47,14 +47,15 @@ def open_form(admin, node):
     admin.tab(f"devices/{node}")
     admin.wait_text(".box-panel", "Test pattern")
     admin.activate("Change")
+    admin.wait_text("dialog[open]", "Who can watch")
 
 
 def save(admin, node, formats):
     admin.does(SUBMIT, answer="Changed Menu")
+    admin.wait("the box's response", lambda: admin.text("dialog[open]") is None)
     admin.wait(
         f"the formats {formats}", lambda: admin.run("return model.sources.get(arguments[0]).formats", node) == formats
     )
-    admin.wait("the box's new list", lambda: admin.run("return !document.querySelector('dialog[open]')"))
 
 
 def refusal(admin, node, screen):
@@ -79,7 +80,7 @@ def test_the_form_has_three_choices_and_names_the_screens_that_one_would_blank(l
 
         equal(venue.control.switch(["patio", "kitchen"], node), {"patio": "saved", "kitchen": "saved"}, "the switch")
         open_form(admin, node)
-        equal(admin.text(WARNING), "", "the warning of the stored choice")
+        equal(admin.text(WARNING), None, "the warning of the stored choice")
         choose(admin, PLAYERS, field("encrypt"))
         admin.wait_text(WARNING, "would go blank: Kitchen, Patio.")
         look(admin, "players")
@@ -95,7 +96,7 @@ def test_the_form_has_three_choices_and_names_the_screens_that_one_would_blank(l
         open_form(admin, node)
         choose(admin, ANYONE, field("encrypt"))
         admin.wait_text("dialog[open]", "The video is not encrypted.")
-        equal(admin.text(WARNING), "", "the warning of the third choice")
+        equal(admin.text(WARNING), None, "the warning of the third choice")
         look(admin, "none")
         save(admin, node, ["stream"])
         admin.wait_text(ADDRESS, "udp://@239.")

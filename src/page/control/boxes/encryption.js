@@ -86,7 +86,7 @@ function encryptionField(stored, isMulticast) {
   }
 
   warning.setAttribute("role", "status");
-  select.addEventListener("input", update);
+  select.addEventListener("change", update);
   update();
   return {
     root: nest(make("div", "field-rows"), choice, hint, warning),
