@@ -74,7 +74,7 @@ def test_the_form_has_three_choices_and_names_the_screens_that_one_would_blank(l
         admin.does(SUBMIT, answer="Done Added Menu")
         node = admin.run("return sourceList()[0].id")
         equal(stored(box, node), None, "the default")
-        admin.wait_text(ADDRESS, "None The video is encrypted. For VLC or a TV, an admin can change the source's")
+        admin.wait_text(ADDRESS, "None The video is encrypted. For VLC or a hotel's TVs, an admin can change")
         admin.wait_text(ADDRESS, f'"Who can watch" to "{ANYONE}"')
         look(admin, "no-address")
 
@@ -90,7 +90,12 @@ def test_the_form_has_three_choices_and_names_the_screens_that_one_would_blank(l
         admin.tab("screens")
         admin.switch(node, "idle", answer="cannot decrypt Menu in a browser; an admin can change")
         look(admin, "refused")
-        true(refusal(admin, node, "idle").endswith(f'"Who can watch" to "{SITE}"'), "the way out for a browser")
+        admin.press(".toast-words")
+        admin.wait_text("dialog[open]", f'"Who can watch" to "{SITE}"')
+        admin.keys("Escape")
+        admin.tab("devices/patio")
+        admin.wait_text(".device-panel .notice", "in the form of a box's source")
+        look(admin, "blanked")
         true(refusal(admin, node, "mpv").endswith(f'"Who can watch" to "{ANYONE}"'), "the way out for another player")
 
         open_form(admin, node)

@@ -28,7 +28,7 @@ const AUDIENCES = {
   none: {
     encrypt: false,
     title: "Anyone on the network",
-    hint: "The video is not encrypted. Choose this for VLC, a hotel's TVs or other players than yoke's.",
+    hint: "The video is not encrypted. Choose this for VLC, a hotel's TVs or a third-party player.",
   },
 };
 
