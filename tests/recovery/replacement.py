@@ -452,7 +452,7 @@ def test_who_can_watch_a_source_survives_and_only_a_choice_is_plain(lab):
         "the exports",
     )
     site.switch_off(bar)
-    site.control.process.stop()
+    site.control.process.end()
     with contextlib.closing(sqlite3.connect(site.control.database)) as database, database:
         for name, patch in exports.items():
             database.execute(

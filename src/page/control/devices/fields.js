@@ -295,7 +295,9 @@ const DEVICE_FIELDS = (() => {
         isAdmin() && isEncrypted(source) ? "None" : (source.stream_url ?? ""),
       ),
       note: (source) =>
-        isEncrypted(source) ? "The video is encrypted. " + sentence(`for VLC or a hotel's TVs, ${plainRemedy(source)}`) : "",
+        isEncrypted(source)
+          ? "The video is encrypted. " + sentence(`for VLC or a hotel's TVs, ${plainRemedy(source)}`)
+          : "",
       create: () => make("span", "stream-address"),
     },
     preview: {
