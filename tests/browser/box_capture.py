@@ -125,6 +125,7 @@ def test_a_new_card_is_automatic_and_a_reduction_is_explained(lab):
         write(admin, field("name"), "Sky")
         choose(admin, "50 per second", field("frame_rate"))
         keep(admin, "capture-form")
+        choose(admin, "Anyone on the network", field("encrypt"))  # the venue's screen has no player that decrypts
         try_and_save(admin, "Add", "Done Added Sky")
         card = next(box.etc.glob(f"{box.id}-*.json")).stem
         equal(
