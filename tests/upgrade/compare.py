@@ -73,10 +73,6 @@ class Surface:
             if not other.offers(subject, item)
         ]
 
-    def subtract(self, other):
-        for subject, items in self.items.items():
-            items.difference_update([item for item in items if other.offers(subject, item)])
-
     def text(self):
         lines = []
         for subject, items in self.items.items():

@@ -5,6 +5,7 @@ import json
 import shutil
 import sqlite3
 
+import agency
 import certificates
 import club
 import former_files
@@ -120,32 +121,24 @@ def test_a_journal_that_loads_as_empty_is_reported(lab):
     equal([line.split(":")[0] for line in lost_values(lab, release, readers.journals)], ["/consumer"], "reported")
 
 
-def test_a_lost_verb_flag_or_exit_code_is_reported_for_each_release(lab):
-    old, new = copy_release(lab), copy_release(lab, "0.2.0")
-    for release, text in (
-        (old, "yoke: verbs\n    dance\nyoke list: flags\n    --json VALUE\n"),
-        (new, "yoke keygen\n    exit 0\n"),
-    ):
-        with (release / "surface/commands.txt").open("a") as out:
-            out.write(text)
+def test_a_lost_verb_flag_or_exit_code_is_reported(lab):
+    release = copy_release(lab, history.LAST)
+    with (release / "surface/commands.txt").open("a") as out:
+        out.write("yoke: verbs\n    dance\nyoke list: flags\n    --json VALUE\nyoke keygen\n    exit 0\n")
     equal(
-        lost_items(lab, (old, new), probes.commands),
-        [
-            f"{old.name}: yoke: verbs: dance",
-            f"{old.name}: yoke list: flags: --json VALUE",
-            f"{new.name}: yoke keygen: exit 0",
-        ],
+        lost_items(lab, release, probes.commands),
+        ["yoke: verbs: dance", "yoke list: flags: --json VALUE", "yoke keygen: exit 0"],
         "reported",
     )
 
 
 def test_a_lost_member_metric_or_panel_reply_is_reported(lab):
-    release = copy_release(lab, "0.2.0")
+    release = copy_release(lab, history.LAST)
     renames = {"yoke_nodes_not_started": "yoke_nodes_stopped", "blocked_by": "held_by", "OK SET hall": "DONE SET hall"}
     for old, new in renames.items():
         replace(release / "surface/venue_api.txt", old, new)
     equal(
-        [line.rpartition(": ")[2] for line in lost_items(lab, [release], venue_probes.venue_api)],
+        [line.rpartition(": ")[2] for line in lost_items(lab, release, venue_probes.venue_api)],
         ["yoke_nodes_stopped gauge", "results[].held_by:string", "DONE SET hall power off"],
         "reported",
     )
@@ -195,7 +188,7 @@ def test_lost_files_of_a_box_are_reported(lab):
 
 
 def test_lost_appliance_identities_are_reported(lab):
-    release = copy_release(lab, "0.3.0")
+    release = copy_release(lab, "0.4.0")
     for path in release.glob("venue/files/var/lib/yoke/*.device"):
         path.unlink()
     expect_losses(lab, release, hotel_readers.appliance_identities, "/bar-1/mac", "/bar-2/found", "/cellar/mac")
@@ -208,7 +201,7 @@ def test_a_lost_list_of_other_hosts_devices_is_reported(lab):
 
 
 def test_another_stream_key_and_another_partition_layout_are_reported(lab):
-    release = copy_release(lab, "0.3.0")
+    release = copy_release(lab, history.LAST)
     seal = json.loads((release / "stream.json").read_text())["media"]["seal"]
     replace(release / "stream.json", seal, f"{seal[:9]}{'0' * 32}")
     expect_losses(lab, release, links.encrypted_stream, "/datagrams/0", "/datagrams/7")
@@ -219,7 +212,7 @@ def test_another_stream_key_and_another_partition_layout_are_reported(lab):
     }.items():
         replace(release / "surface/image_layout.txt", old, new)
     equal(
-        [line.rpartition(": ")[2] for line in lost_items(lab, [release], hotel_probes.image_layout)],
+        [line.rpartition(": ")[2] for line in lost_items(lab, release, hotel_probes.image_layout)],
         ["Label=data", "u yoke-box 806", "yoke-update 0"],
         "reported",
     )
@@ -285,7 +278,7 @@ def test_ignored_hours_are_reported(lab):
 
 
 def test_an_ignored_update_key_is_reported(lab):
-    release = copy_release(lab, "0.4.0")
+    release = copy_release(lab, history.LAST)
     replace(release / "new-boxes/boot/efi/yoke.txt", "update_key =", "# update_key =")
     expect_losses(lab, release, pub_readers.update_key, "/root")
 
@@ -301,14 +294,11 @@ def test_a_lost_mode_channel_or_wake_address_is_reported(lab):
 
 
 def test_a_renamed_trait_is_reported(lab):
-    release = copy_release(lab, "0.4.0")
+    release = copy_release(lab, history.LAST)
     replace(release / "surface/studio_api.txt", "tuned.title", "tuned.programme")
     equal(
-        lost_items(lab, [release], studio_probes.studio_api),
-        [
-            f"{release.name}: {subject}: tuned.programme:string"
-            for subject in ("studio: devices in the state", "announcements")
-        ],
+        lost_items(lab, release, studio_probes.studio_api),
+        [f"{subject}: tuned.programme:string" for subject in ("studio: devices in the state", "announcements")],
         "reported",
     )
 
@@ -423,6 +413,18 @@ def test_an_unknown_key_mark_or_another_former_authority_is_reported(lab):
         "/a new CA/unchanged copies",
         "/a key without its certificate/new copies",
         "/the former CA/same CA",
+    )
+
+
+def test_a_lost_choice_of_encryption_room_or_former_owner_is_reported(lab):
+    release = copy_release(lab, "0.9.0")
+    files = release / "agency/files"
+    replace(files / "etc/yoke/hotel.json", '"encrypt": false', '"encrypt": true')
+    with contextlib.closing(sqlite3.connect(files / DATABASE)) as database, database:
+        database.execute("UPDATE records SET value = json_set(value, '$.sources', json('[]')) WHERE kind = 'rooms'")
+        database.execute("UPDATE records SET value = replace(value, 'former_owner', 'owner') WHERE kind = 'schedules'")
+    expect_losses(
+        lab, release, agency.agency_choices, "/encrypted/hotel", "/rooms/0/sources", "/schedules/monday/has_problem"
     )
 
 

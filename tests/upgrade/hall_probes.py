@@ -166,5 +166,4 @@ def use_low_delay(hotel, box):
     return add_box_calls(hotel, box, LOW_DELAY_CALLS)
 
 
-PROBES = (hall_api, hall_setup, hall_link)
-LATER_PROBES = (hall_resume, low_delay_setup, gateway_addresses, low_delay_link)
+PROBES = (hall_api, hall_setup, hall_link, hall_resume, low_delay_setup, gateway_addresses, low_delay_link)

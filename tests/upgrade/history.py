@@ -22,6 +22,7 @@ COMMITS = {
     "0.6.0": "3bfd7a6a",
     "0.7.0": "14727e08",
     "0.8.0": "042f474d",
+    "0.9.0": "da43c739",
 }  # oldest first
 LAST = list(COMMITS)[-1]
 

@@ -315,17 +315,5 @@ def remote_devices(lab, release):
     return {"mac": own.get("mac"), "found": own.get("mac_found")}
 
 
-READERS = (
-    hotel_nodes,
-    hotel_control,
-    hotel_alerts,
-    hotel_box,
-    hotel_adoption,
-    playlist,
-    update_file,
-    new_boxes,
-    settings_files,
-    appliance_identities,
-    display_marks,
-    remote_devices,
-)
+READERS = (hotel_nodes, hotel_control, hotel_alerts, hotel_box, hotel_adoption, playlist, update_file, remote_devices)
+VENUE_READERS = (appliance_identities, display_marks)

@@ -1,7 +1,4 @@
-"""Lists the public surface of the programs under test by using them. Each probe returns a Surface.
-
-A probe's input is the same for every release, so one run of it serves all of them.
-"""
+"""Lists the public surface of the programs under test by using them. Each probe returns a Surface."""
 
 import json
 import re
@@ -56,6 +53,7 @@ OFFLINE_COMMANDS = (
     "snoop --read /var/lib/recording.pcap --check --json",
     "snoop --read /var/lib/recording.pcap --topology json",
     "snoop --read /var/lib/recording.pcap --json",
+    "snoop --read /var/lib/recording.pcap --history --json",
     "snoop --read /etc/yoke/malformed.pcap --port 9753 --group 239.121.111.107 --check --json",
 )
 LIVE_COMMANDS = (

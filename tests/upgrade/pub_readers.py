@@ -323,4 +323,4 @@ def update_key(lab, release):
     return install_update(box, host, release / "pub/yoke.update")
 
 
-READERS = (pub_first_box, sealed_copy, pub_backup, pub_spare, pub_control, playlist_hours, update_key)
+READERS = (pub_first_box, sealed_copy, pub_backup, pub_spare, pub_control, playlist_hours)

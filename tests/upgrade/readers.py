@@ -48,7 +48,8 @@ def advance_to_recording(lab, folder):
 def copy_files(source, target):
     shutil.copytree(source, target, dirs_exist_ok=True)
     for path in target.rglob("*"):  # git does not keep permissions
-        path.chmod(0o755 if path.is_dir() else 0o600)
+        if not path.is_symlink():  # it may lead to a file of the host, as in etc/alternatives
+            path.chmod(0o755 if path.is_dir() else 0o600)
 
 
 def restore(lab, release):

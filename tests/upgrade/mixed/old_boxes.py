@@ -13,17 +13,21 @@ import pub_probes
 from case import equal
 from compare import Surface
 from hotel import Hotel
-from lab import BUILD
+from lab import BUILD, ROOT, command
 from old_nodes import released_yoke, repeat_for_later_releases
 
 
+def recorded_surface(version, probe):
+    """The tree has only that of the last release. The source of 0.9.0 has what each earlier release added."""
+    if version == history.LAST:
+        return catalog.surface_file(catalog.SURFACE, probe).read_text(encoding="utf-8")
+    releases = history.recorded()
+    files = [catalog.surface_file(one, probe) for one in releases[: releases.index(history.folder(version)) + 1]]
+    return command(["git", "-C", ROOT, "grep", "-h", "--no-line-number", "", history.COMMITS["0.9.0"], "--", *files])
+
+
 def expect_recorded(version, probe, surface):
-    releases = history.recorded(catalog.PROBES[probe])
-    files = [
-        catalog.surface_file(release, probe) for release in releases[: releases.index(history.folder(version)) + 1]
-    ]
-    recorded = Surface("".join(file.read_text(encoding="utf-8") for file in files))
-    equal(recorded.missing_from(surface), [], f"lost beside {version}")
+    equal(Surface(recorded_surface(version, probe)).missing_from(surface), [], f"lost beside {version}")
 
 
 def with_old_box(lab, version):
