@@ -2,10 +2,13 @@
 
 import json
 
+import usb_sound
 from box_host import FAKE_ENCODER, BoxHost
 from box_sources import PROBLEM, SUBMIT, add, field
 from case import equal, true
 from engineer import choose, write
+from lab import wait_for
+from networks import keep
 from venue import SIZES, Venue
 
 COMPUTER = "<i>Edit</i> PC"
@@ -73,3 +76,58 @@ def test_an_admin_sets_up_a_desk_without_a_shell(lab):
             {"type": "input", "computers": [computer], "hotkey": "caps-lock"},
             "the desk",
         )
+
+
+def rooms_of(venue, source):
+    """The rooms that list it, and whether all offer it."""
+    state = venue.control.call("GET", "/state")
+    rooms = [room["name"] for room in state["rooms"] if source in room["sources"]]
+    return rooms, any(each["everywhere"] for each in state["sources"] if each["id"] == source)
+
+
+def add_a_computer_with_sound(admin, box):
+    add(admin, "Computer")
+    admin.wait_text(field("device"), "video0")
+    admin.wait_text("dialog[open]", "Without one, only accounts with access to all rooms can use it.")
+    write(admin, field("name"), "Payroll")
+    choose(admin, "The card's own", field("sound_input"))
+    choose(admin, "Office", field("room"))
+    for size, name in ((SIZES[2], "phone"), (SIZES[0], "desktop")):
+        admin.resize(size)
+        admin.audit(f"a computer's form on a {name}")
+        keep(admin, f"computer-form-{name}")
+    admin.press(SUBMIT)
+    admin.wait_text("body", "Added Payroll to Office.")
+    return next(box.etc.glob("*-input.json")).stem.removesuffix("-input")
+
+
+def add_the_keyboard_again(admin, box, computer):
+    """Opens the form for a source that exists."""
+    admin.run("return askBox('DELETE', arguments[0], pathOf('nodes', arguments[1]))", box.id, f"{computer}-input")
+    wait_for("the keyboard's removal", lambda: not list(box.etc.glob("*-input.json")))
+    add(admin, "Computer")
+    admin.wait_text(field("picture"), "Payroll")
+    choose(admin, "Payroll", field("picture"))
+
+
+def test_a_computers_form_asks_for_its_room(lab):
+    venue = Venue(lab, {"Office": ["Desk"]}, [], real=False)
+    box = adopt_box_with_card(venue)
+    usb_sound.plug_in(box.host, 2, 1)
+    with venue.page("admin") as admin:
+        admin.tab("devices")
+        computer = add_a_computer_with_sound(admin, box)
+        equal(rooms_of(venue, computer), (["Office"], False), "a new computer")
+        equal(driver(box, computer)["low_delay"], True, "its delay")
+
+        add_the_keyboard_again(admin, box, computer)
+        admin.wait_text("dialog[open]", "It stays available in: Office.")
+        admin.does(SUBMIT, answer="Done Added")
+        equal(rooms_of(venue, computer), (["Office"], False), "a source that has a room")
+
+        venue.put("sources", computer, everywhere=True)
+        add_the_keyboard_again(admin, box, computer)
+        admin.wait_text("dialog[open]", "Without one, only accounts")
+        admin.press(SUBMIT)
+        admin.wait_text("body", "Payroll has no room.")
+        equal(rooms_of(venue, computer), ([], False), "a source that all rooms had")

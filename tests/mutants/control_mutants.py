@@ -16,6 +16,7 @@ CONTROL_MUTANTS = [
         "every-room-is-allowed", "model/rights.c", "rights->rooms == NULL || yk_list_has(rights->rooms, room)", "true"
     ),
     Mutant("every-source-is-offered", "model/rights.c", "is_offered_in(rights, screen->room, source)", "true"),
+    Mutant("every-computer-is-offered", "model/rights.c", "!is_computer_or_desktop(control, source)", "true"),
     Mutant(
         "every-preset-is-visible", "model/rights.c", "rights->rooms == NULL || is_within(rights, salvo, true)", "true"
     ),

@@ -100,6 +100,17 @@ def hotel_control(lab, release):
     return values
 
 
+def withdraw_computers(values):
+    """Since 0.10.0, rooms are not offered a source that has an input port or a linked one."""
+    ports = [screen for screen in values["screens"] if screen["kind"] == "usb"]
+    for source in values["sources"]:
+        if any(port["id"] == f"{source['id']}-input" or port["belongs"] == source["id"] for port in ports):
+            source["everywhere"] = False
+
+
+hotel_control.upgrade = withdraw_computers
+
+
 def hotel_alerts(lab, release):
     """No route shows the secrets of the destinations, so the queued alert must arrive. Then control.json sets both."""
     hotel, admin = restore_hotel(lab, release)

@@ -14,6 +14,8 @@ from compare import Surface, differences
 def lost_values(lab, release, reader):
     expected = json.loads(catalog.values_file(release, reader).read_text(encoding="utf-8"))
     case.true(expected, f"{release.name}: no values are recorded for {reader.__name__}")
+    if hasattr(reader, "upgrade"):  # a change that "Before you upgrade" announces
+        reader.upgrade(expected)
     return differences(expected, reader(lab, release))
 
 

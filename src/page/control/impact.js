@@ -117,7 +117,7 @@ async function unlessItBreaks(edits, send) {
 }
 
 /** The members of a room, wall, preset, account or device that others can depend on. offerSource checks a room's sources. */
-const DEPENDED_ON = ["screens", "lines", "record", "by_room", "role", "rooms", "replaces"];
+const DEPENDED_ON = ["screens", "lines", "record", "by_room", "role", "rooms", "replaces", "belongs"];
 
 /** @type {(path: string, body: object) => Promise<any>} */
 function checkedPut(path, body) {

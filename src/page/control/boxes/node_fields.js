@@ -416,6 +416,16 @@ const NODE_TYPES = (() => {
       ),
     );
 
+  /**
+   * Unlike an edit of the room, this works before the server has heard the source.
+   * @param {{id: string, name: string}} source
+   * @param {string} room
+   */
+  function addToRoom({ id, name }, room) {
+    const devices = [{ id, role: "source", room }];
+    return saveEdit(`Added ${nameText(name)} to ${nameText(room)}.`, () => api("PUT", "/devices", { devices }));
+  }
+
   function computer() {
     const picture = choice({}, "picture", "Picture", (box) => [
       ["", "New source from a capture card"],
@@ -423,16 +433,42 @@ const NODE_TYPES = (() => {
         .filter(({ type, role }) => NODE_TYPES[type]?.isTried || role === "source")
         .map((node) => [node.id, boxNodeName(node)]),
     ]);
-    const source = rows(
-      text({}, "name", "Name", { placeholder: "For example, Edit PC", autocapitalize: "sentences" }),
-      capture({ has_own_size: true }, false), // sound would delay the pointer
+    const name = text({}, "name", "Name", { placeholder: "For example, Edit PC", autocapitalize: "sentences" });
+    const card = capture({ has_own_size: true }, false); // sound would delay the pointer
+    const room = selectOf([["", "No room"], ...roomOptions()]);
+    const placing = rows(
+      roomField(room),
+      note("With a room, it can be shown only there. Without one, only accounts with access to all rooms can use it."),
     );
-    const update = () => setHidden(source.root, picture.control.value !== "");
+    const kept = note("");
+    const update = () => {
+      const rooms = inOrder(model.rooms).filter(({ sources }) => sources.includes(picture.control.value));
+      [name, card].forEach(({ root }) => setHidden(root, picture.control.value !== ""));
+      setHidden(placing.root, rooms.length > 0);
+      setHidden(kept.root, rooms.length === 0);
+      setText(kept.root, `It stays available in: ${fewText(idsOf(rooms).map(nameText))}.`);
+    };
     picture.control.addEventListener("change", update);
-    return rows(picture, source, {
-      ...note("Connect the box's USB device port to the computer. The box acts as its keyboard and mouse."),
-      offer: update,
-    });
+    return {
+      ...rows(picture, name, placing, kept, card, {
+        ...note("Connect the box's USB device port to the computer. The box acts as its keyboard and mouse."),
+        offer: update,
+      }),
+      added(node) {
+        const existing = model.sources.get(picture.control.value);
+        if (placing.root.hidden) {
+          return;
+        }
+        if (room.value) {
+          addToRoom(existing ?? node, room.value);
+        } else if (existing) {
+          // An admin may have offered it to all rooms before it was a computer.
+          saveEdit(`${sourceName(existing.id)} has no room.`, () =>
+            api("PUT", pathOf("sources", existing.id), { everywhere: false }),
+          );
+        }
+      },
+    };
   }
 
   /**
@@ -544,11 +580,9 @@ const NODE_TYPES = (() => {
     room.required = true;
     return {
       ...rows(roomField(room), note("A source with a room cannot be shown in other rooms."), laptop()),
-      added({ id, name }) {
+      added(node) {
         if (room.value !== "*") {
-          // Unlike an edit of the room, this works before the server has heard the source.
-          const devices = [{ id, role: "source", room: room.value }];
-          saveEdit(`Added ${nameText(name)} to ${nameText(room.value)}.`, () => api("PUT", "/devices", { devices }));
+          addToRoom(node, room.value);
         }
       },
     };

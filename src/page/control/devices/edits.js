@@ -7,7 +7,7 @@ const DEVICE_NUMBER_MAX = 9999;
  * @param {object} body
  * @param {string} text for the toast
  */
-const putDevice = (device, body, text) => saveEdit(text, () => api("PUT", pathOf(tableOf(device), device.id), body));
+const putDevice = (device, body, text) => saveEdit(text, () => checkedPut(pathOf(tableOf(device), device.id), body));
 
 /**
  * A preset may select the device by a pattern of its name.

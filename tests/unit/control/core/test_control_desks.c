@@ -31,6 +31,7 @@ static void open_site(const char *const ids[BAR_NODES])
     CALL("root PUT /sources/a-usb {'belongs':'a'}", "ok");
     CALL("root PUT /sources/b-usb {'belongs':'b'}", "ok");
     CALL("root PUT /screens/x-usb {'belongs':'x'}", "ok");
+    CALL("root PUT /sources/x {'everywhere':true}", "ok");
 }
 
 /* The desks a and b, and the computers x and y. Desk a uses x. */
@@ -38,6 +39,7 @@ static void open_office(void)
 {
     open_site((const char *[]){"a", "b", "x-usb", "y-usb", "a-usb", "b-usb", "x", "y", "z"});
     CALL("root PUT /screens/y-usb {'belongs':'y'}", "ok");
+    CALL("root PUT /sources/y {'everywhere':true}", "ok");
     CALL(SWITCH("anna", "a", "x"), "a>x saved, x-usb>a-usb saved");
     SENT("a>x x-usb>a-usb");
 }

@@ -146,6 +146,24 @@ START_TEST(a_box_has_what_depends_on_its_devices)
 }
 END_TEST
 
+START_TEST(a_link_makes_a_computer_that_rooms_lose)
+{
+    trace_open();
+    schedule("anna", "{'screen':'tv-1','source':'pc'},{'screen':'tv-2','source':'sat'}");
+    CALL(SWITCH("anna", "tv-1", "pc"), "tv-1>pc saved");
+    IMPACT("root", PUT("/screens/seat", "{'belongs':'pc'}"),
+           "schedule open 2/2, kept-source TV 1 1/1");
+    IMPACT("root",
+           PUT("/screens/seat", "{'belongs':'pc'}") "," PUT("/sources/pc", "{'everywhere':true}"),
+           "");
+    ck_assert_ptr_null(PROBLEM("root"));
+    CALL("root PUT /screens/seat {'belongs':'pc'}", "ok");
+    ck_assert_ptr_nonnull(PROBLEM("root"));
+    CALL("root PUT /sources/pc {'everywhere':true}", "ok");
+    ck_assert_ptr_null(PROBLEM("root"));
+}
+END_TEST
+
 START_TEST(rooms_presets_and_accounts_have_schedules)
 {
     open_scheduled();
@@ -535,6 +553,7 @@ int main(void)
         a_screen_keeps_a_source_that_its_room_no_longer_offers,
         a_screen_has_walls_followers_and_the_lines_that_name_it,
         a_box_has_what_depends_on_its_devices,
+        a_link_makes_a_computer_that_rooms_lose,
         rooms_presets_and_accounts_have_schedules,
         an_account_with_rooms_learns_no_other_names,
         an_edit_that_changes_no_plan_costs_none,

@@ -156,10 +156,10 @@ struct use {
     const char *if_withdrawn; /* from the screen's room; the screen keeps it */
 };
 
-static const char *type_of_loss(const struct yk_rehearsal *rehearsal, const struct use *use,
+static const char *type_of_loss(struct yk_rehearsal *rehearsal, const struct use *use,
                                 const struct yk_device *before, const struct yk_device *after)
 {
-    const struct yk_control *control = rehearsal->rights->control;
+    struct yk_control *control = rehearsal->rights->control;
     const struct yk_device *was = yk_device_find(control, use->id);
     const struct yk_device *is = yk_device_find(&rehearsal->after, use->id);
 

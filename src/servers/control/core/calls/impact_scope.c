@@ -23,7 +23,7 @@ static bool is_offered_alike(const struct yk_control *before, const struct yk_co
     return true;
 }
 
-static bool is_unchanged(const struct yk_control *before, const struct yk_control *after,
+static bool is_unchanged(struct yk_control *before, struct yk_control *after,
                          const struct yk_device *was)
 {
     const char *id = yk_device_id(was);
@@ -33,7 +33,8 @@ static bool is_unchanged(const struct yk_control *before, const struct yk_contro
            (is->room == was->room || yk_text_is(is->room, was->room)) &&
            yk_is_left_out(before, id) == yk_is_left_out(after, id) &&
            (was->role == YK_ROLE_CONSUMER ||
-            (is_offered_alike(before, after, was) && is_offered_alike(after, before, was)));
+            (yk_is_everywhere(before, was) == yk_is_everywhere(after, is) &&
+             is_offered_alike(before, after, was) && is_offered_alike(after, before, was)));
 }
 
 static void set_room(json_t *words, const char *room, bool is_listed)

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "control/core/access/call.h"
-#include "control/core/calls/laptops.h"
 #include "control/core/model/laptop_link.h"
+#include "control/core/model/laptops.h"
 
 struct yk_presenting {
     struct yk_presenting *next; /* older */

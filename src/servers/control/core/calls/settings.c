@@ -242,6 +242,7 @@ static bool set_member(struct yk_call *call, const struct yk_device *device, con
             yk_hand_over_rooms(call, device, NULL); /* it leaves its rooms */
         }
         set(call, device, "was_in_room", json_is_true(value) ? NULL : json_true());
+        set(call, device, member, json_is_true(value) ? json_true() : NULL);
         return true;
     }
     if (yk_text_is(member, "follows") || yk_text_is(member, "belongs")) {

@@ -260,7 +260,7 @@ static void add_source(json_t *view, const struct yk_rights *rights, const struc
     if (yk_manages_content(rights, yk_device_id(device))) {
         json_object_set(view, "content", json_true());
     }
-    json_object_set(view, "everywhere", json_boolean(!yk_flag_of(settings, "was_in_room")));
+    json_object_set(view, "everywhere", json_boolean(yk_is_everywhere(rights->control, device)));
     json_object_update_new(view,
                            json_pack("{s:O?, s:O?}", "colour", json_object_get(settings, "colour"),
                                      "arrival", json_object_get(settings, "arrival")));

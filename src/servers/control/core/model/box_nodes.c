@@ -255,10 +255,15 @@ bool yk_is_left_out(const struct yk_control *control, const char *node)
     return yk_is_removed(control, node) || yk_box_lacks_tv(control, node);
 }
 
+bool yk_box_node_is(const struct yk_control *control, const char *node, const char *type)
+{
+    return yk_text_is(yk_text_of(yk_record(control, YK_BOX_NODES, node), "type"), type) &&
+           yk_box_of(control, node) != NULL;
+}
+
 bool yk_has_content(const struct yk_control *control, const char *source)
 {
-    return yk_text_is(yk_text_of(yk_record(control, YK_BOX_NODES, source), "type"), "files") &&
-           yk_box_of(control, source) != NULL;
+    return yk_box_node_is(control, source, "files");
 }
 
 bool yk_manages_content(const struct yk_rights *rights, const char *source)

@@ -54,10 +54,20 @@ bool yk_has_input_port(const struct yk_control *control, const struct yk_device 
     return is_port(yk_device_find(control, yk_input_id(&source->entry.id).text));
 }
 
+const struct yk_device *yk_port_computer(const struct yk_control *control,
+                                         const struct yk_device *port)
+{
+    if (!is_port(port)) {
+        return NULL;
+    }
+    return yk_usb_class_of(port) == YK_USB_INPUT
+               ? find_owner(control, port, yk_video_id(&port->entry.id).text)
+               : yk_desk_link(control, port);
+}
+
 void yk_desk_show_computer(struct yk_control *control, const struct yk_device *port)
 {
-    const struct yk_device *source =
-        is_port(port) ? find_owner(control, port, yk_video_id(&port->entry.id).text) : NULL;
+    const struct yk_device *source = yk_port_computer(control, port);
 
     if (source != NULL) {
         yk_record_show(control, "devices", yk_device_id(source));

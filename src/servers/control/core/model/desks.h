@@ -21,7 +21,10 @@ const struct yk_device *yk_desk_owner(const struct yk_control *control,
 /* True when a port has the ID of this source's input node. Unlike yk_desk_part, this holds before
  * the site has a desk. */
 bool yk_has_input_port(const struct yk_control *control, const struct yk_device *source);
-/* Publishes the source of such a port anew. `port` may be any device. */
+/* The source of such a port, or of a linked one; NULL for any other device. */
+const struct yk_device *yk_port_computer(const struct yk_control *control,
+                                         const struct yk_device *port);
+/* Publishes that source anew. */
 void yk_desk_show_computer(struct yk_control *control, const struct yk_device *port);
 /* The reverse of yk_desk_owner. */
 const struct yk_device *yk_desk_part(struct yk_control *control, const struct yk_device *owner,

@@ -4,6 +4,7 @@
 
 #include "base/natural.h"
 #include "control/core/model/device_place.h"
+#include "control/core/model/laptops.h"
 #include "control/core/model/notes.h"
 #include "diagnosis/label.h"
 #include "diagnosis/media.h"
@@ -295,6 +296,10 @@ json_t *yk_device_write(const struct yk_control *control, const struct yk_device
     if (device->is_input) {
         json_object_set(record, "input", json_true());
     }
+    if (device->private_input != YK_PRIVATE_NONE) {
+        json_object_set(record, device->private_input == YK_PRIVATE_LAPTOP ? "laptop" : "desktop",
+                        json_true());
+    }
     yk_device_place_write(device, record);
     return record;
 }
@@ -349,6 +354,9 @@ void yk_device_read(struct yk_control *control, const char *id, const json_t *re
         read_traits(device, json_object_get(record, "traits"));
         device->is_input = yk_flag_of(record, "input");
         control->has_input_source |= device->is_input;
+        device->private_input = yk_flag_of(record, "desktop")  ? YK_PRIVATE_DESKTOP
+                                : yk_flag_of(record, "laptop") ? YK_PRIVATE_LAPTOP
+                                                               : YK_PRIVATE_NONE;
         yk_device_place_read(control, device, record);
     }
     yk_setting_state_read(control, &device->setting_state, json_object_get(record, "settings"));
@@ -395,6 +403,38 @@ static void review_input(struct yk_control *control, struct yk_device *device)
     }
 }
 
+/* Only a running encoder tells a Laptop source from a desktop, so one that starts or has failed
+ * stays what it was. */
+static enum yk_private_input private_input_of(const struct yk_control *control,
+                                              const struct yk_device *device,
+                                              const struct yk_peer *peer)
+{
+    if (peer->role != YK_ROLE_PRODUCER || !peer->traits.is_private) {
+        return YK_PRIVATE_NONE;
+    }
+    if (yk_is_laptop(control, device) ||
+        (device->private_input == YK_PRIVATE_LAPTOP && peer->state != YK_STATE_ACTIVE)) {
+        return YK_PRIVATE_LAPTOP;
+    }
+    return YK_PRIVATE_DESKTOP;
+}
+
+static void review_private_input(struct yk_control *control, struct yk_device *device)
+{
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
+
+    if (peer == NULL || peer->presence != YK_PRESENCE_LIVE) {
+        return;
+    }
+
+    enum yk_private_input input = private_input_of(control, device, peer);
+
+    if (input != device->private_input) {
+        device->private_input = input;
+        yk_device_changed(control, device);
+    }
+}
+
 void yk_device_heard_change(struct yk_control *control, const struct yk_id *id)
 {
     struct yk_device *device = yk_table_find(&control->devices, id);
@@ -402,6 +442,7 @@ void yk_device_heard_change(struct yk_control *control, const struct yk_id *id)
     if (device != NULL) {
         review_fault(control, device);
         review_input(control, device);
+        review_private_input(control, device);
     }
     control->has_stale_faults = true;
     yk_record_show(control, "devices", id->text);

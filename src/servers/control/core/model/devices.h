@@ -29,6 +29,9 @@ struct yk_asked {
     bool is_promised;  /* somebody was told that the screen follows when it is back */
 };
 
+/* What a source that announces the trait `private` shows. */
+enum yk_private_input { YK_PRIVATE_NONE, YK_PRIVATE_DESKTOP, YK_PRIVATE_LAPTOP };
+
 struct yk_device {
     struct yk_entry entry; /* entry.id is the node's */
     uint64_t serial;       /* unique in this run, even if a node is forgotten and returns */
@@ -49,6 +52,7 @@ struct yk_device {
     struct yk_traits traits;
     yk_formats formats; /* that a screen decodes, or a source sends; 0: not known */
     bool is_input;      /* a USB source with the input driver */
+    enum yk_private_input private_input;
     struct yk_place place;
     uint8_t host[4]; /* see hosts.h; zero: not known */
     struct yk_setting_state setting_state;

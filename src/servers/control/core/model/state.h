@@ -2,8 +2,8 @@
  *
  * A record is a JSON object with a key in a table. Those that people make are on the disk before
  * they count (yk_call_put):
- *   settings  ID: name, number, place, note, follows, belongs, was_in_room, colour, arrival,
- *             preview, favourites, name_stamp (see name_sync.h)
+ *   settings  ID: name, number, place, note, follows, belongs, colour, arrival, preview, favourites,
+ *             was_in_room and everywhere (see yk_is_everywhere), name_stamp (see name_sync.h)
  *   replaced  ID: device; see yk_stays_replaced
  *   sites     settings: name, time_zone
  *   rooms     NAME: screens, sources, place

@@ -70,7 +70,7 @@ static json_int_t checksum_devices(struct yk_control *control)
                                   device->has_traits,
                                   device->traits.can,
                                   device->formats,
-                                  yk_flag_of(device->settings, "was_in_room"),
+                                  yk_is_everywhere(control, device),
                                   yk_is_left_out(control, yk_device_id(device))};
 
         sum = yk_checksum(sum, (struct yk_slice){(const uint8_t *)facts, sizeof facts});

@@ -1,6 +1,7 @@
 #include "control/core/switching/replacing.h"
 
 #include "control/core/model/box_nodes.h"
+#include "control/core/model/desks.h"
 #include "control/core/model/spares.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/switching/box_heirs.h"
@@ -165,6 +166,21 @@ static void hand_over_place(struct yk_call *call, const struct yk_device *gone,
     yk_hand_over_to_boxes(call, id, yk_device_id(successor));
 }
 
+/* A computer that loses its port, or whose successor has none yet, still shows the same desktop. */
+static void keep_from_rooms(struct yk_call *call, const struct yk_device *gone,
+                            const struct yk_device *successor)
+{
+    const struct yk_device *source = gone, *heir = successor;
+
+    if (gone->role == YK_ROLE_CONSUMER) {
+        source = heir = yk_port_computer(call->control, gone);
+    }
+    if (heir != NULL && !yk_is_everywhere(call->control, source)) {
+        json_object_set(yk_call_edit(call, "settings", yk_device_id(heir)), "was_in_room",
+                        json_true());
+    }
+}
+
 /* ---- routes and settings */
 
 #define OLD_SOURCE "old_source" /* in a line, until the edit is saved */
@@ -287,6 +303,7 @@ bool yk_hand_over(struct yk_call *call, const struct yk_device *gone,
     if (successor != NULL) {
         hand_over_place(call, gone, successor);
     }
+    keep_from_rooms(call, gone, successor);
     if ((gone->is_unplugged || gone->traits.device[0] != 0) &&
         !yk_box_node_is_deleted(call->control, id)) {
         yk_call_put(call, "replaced", id, json_pack("{s:s}", "device", gone->traits.device));

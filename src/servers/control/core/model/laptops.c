@@ -1,4 +1,4 @@
-#include "control/core/calls/laptops.h"
+#include "control/core/model/laptops.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -28,7 +28,7 @@ void yk_laptop_add(struct yk_control *control, const struct yk_id *source)
     assert(yk_laptop_find(control, source) == NULL);
     *laptop = (struct yk_laptop){.next = control->laptops, .source = *source};
     control->laptops = laptop;
-    yk_record_show(control, "devices", source->text);
+    yk_device_heard_change(control, source);
 }
 
 void yk_laptop_remove(struct yk_control *control, struct yk_laptop *laptop)

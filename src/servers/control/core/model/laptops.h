@@ -1,7 +1,7 @@
 /* laptops.h - the Laptop sources whose encoders are connected. */
 #pragma once
 
-#include "control/core/access/call.h"
+#include "control/core/model/devices.h"
 
 struct yk_laptop {
     struct yk_laptop *next;
