@@ -426,6 +426,7 @@ const NODE_TYPES = (() => {
     return saveEdit(`Added ${nameText(name)} to ${nameText(room)}.`, () => api("PUT", "/devices", { devices }));
   }
 
+  /** @returns {NodeFields} */
   function computer() {
     const picture = choice({}, "picture", "Picture", (box) => [
       ["", "New source from a capture card"],
