@@ -10,6 +10,7 @@ import unittest.mock
 import case
 import updates
 from box_host import BoxHost
+from changes import as_recorded
 from compare import differences, stable
 from file_source import FileSource
 from hotel import (
@@ -178,6 +179,11 @@ def finish_update(admin, box, host):
     }
 
 
+def nodes_of(admin, box):
+    nodes = admin.call("GET", f"/boxes/{box.id}")["nodes"]
+    return {node["id"]: stable(as_recorded(node), {"revision"}) for node in nodes}
+
+
 def hotel_box(lab, release):
     """The server reaches the box only if it derives the key that the box has stored."""
     hotel, admin = restore_hotel(lab, release)
@@ -185,9 +191,7 @@ def hotel_box(lab, release):
     host = add_image(box)
     hotel.boot(restore_box(box, release / "hotel/bar"))
     hotel.office.start_control()
-    values = {
-        "nodes": {node["id"]: stable(node, {"revision"}) for node in admin.call("GET", f"/boxes/{box.id}")["nodes"]}
-    }
+    values = {"nodes": nodes_of(admin, box)}
     values["listed"] = sorted(values["nodes"])
     for node in (
         node

@@ -24,7 +24,7 @@ from file_source import FileSource
 from fixtures import DATABASE
 from hotel import CODE, equipped_box, fingerprint, restore_box, site_key
 from hotel_fixtures import start_site
-from hotel_readers import digest, install_update
+from hotel_readers import digest, install_update, nodes_of
 from image_host import Builder, ImageHost
 from installation import Installation
 from lab import wait_for
@@ -67,10 +67,6 @@ def site_records(admin):
         "recovery": pick(state["boxes"]["recovery"], "state", "made_ms"),
         "heartbeat": admin.call("GET", "/alerts")["destinations"].get("heartbeat"),
     }
-
-
-def nodes_of(admin, box):
-    return {node["id"]: stable(node, {"revision"}) for node in admin.call("GET", f"/boxes/{box.id}")["nodes"]}
 
 
 def files_of(admin, box, context):
