@@ -94,7 +94,7 @@ def test_the_form_has_three_choices_and_names_the_screens_that_one_would_blank(l
         admin.wait_text("dialog[open]", f'"Who can watch" to "{SITE}"')
         admin.keys("Escape")
         admin.tab("devices/patio")
-        admin.wait_text(".device-panel .notice", "in the form of a box's source")
+        admin.wait_text(".device-panel .notice", "the source is encrypted")
         look(admin, "blanked")
         true(refusal(admin, node, "mpv").endswith(f'"Who can watch" to "{ANYONE}"'), "the way out for another player")
 

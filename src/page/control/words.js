@@ -135,6 +135,38 @@ function sentencesOf(screen) {
 }
 
 /**
+ * @typedef {object} Audience
+ * @property {boolean | null} encrypt as a request has it
+ * @property {string} title
+ * @property {string} hint
+ * @property {string[]} [formats] that the source then announces, if it is encrypted
+ */
+
+/**
+ * Who can watch a source, by the `encryption` that its box lists.
+ * @type {Record<string, Audience>}
+ */
+const AUDIENCES = {
+  site: {
+    encrypt: null,
+    title: "This site's screens",
+    hint: "The video is encrypted, except on the last step to a browser screen.",
+    formats: ["sealed", "browser"],
+  },
+  players: {
+    encrypt: true,
+    title: "This site's screens, except browsers",
+    hint: "The video is encrypted all the way to the screen. Browser screens cannot show it.",
+    formats: ["sealed"],
+  },
+  none: {
+    encrypt: false,
+    title: "Anyone on the network",
+    hint: "The video is not encrypted. Choose this for VLC, a hotel's TVs or a third-party player.",
+  },
+};
+
+/**
  * How to change who can watch a source: in its form if a box runs it, and otherwise in a shell.
  * @type {(source: Device, audience: Audience, option: string) => string}
  */

@@ -1,38 +1,6 @@
 // encryption.js - the field of a source's form that chooses who can watch its video.
 
 /**
- * @typedef {object} Audience
- * @property {boolean | null} encrypt as a request has it
- * @property {string} title
- * @property {string} hint
- * @property {string[]} [formats] that the source then announces, if it is encrypted
- */
-
-/**
- * By the `encryption` that a box lists.
- * @type {Record<string, Audience>}
- */
-const AUDIENCES = {
-  site: {
-    encrypt: null,
-    title: "This site's screens",
-    hint: "The video is encrypted, except on the last step to a browser screen.",
-    formats: ["sealed", "browser"],
-  },
-  players: {
-    encrypt: true,
-    title: "This site's screens, except browsers",
-    hint: "The video is encrypted all the way to the screen. Browser screens cannot show it.",
-    formats: ["sealed"],
-  },
-  none: {
-    encrypt: false,
-    title: "Anyone on the network",
-    hint: "The video is not encrypted. Choose this for VLC, a hotel's TVs or a third-party player.",
-  },
-};
-
-/**
  * A box before 0.10.0 encrypts only on request, and cannot store the choice not to.
  * @type {Record<string, Audience>}
  */
