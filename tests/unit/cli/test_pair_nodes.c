@@ -206,28 +206,22 @@ END_TEST
         ck_assert_uint_eq(pair.operation.sent, 0);            \
     } while (0)
 
-START_TEST(a_producer_that_nobody_knows_is_refused_when_it_had_the_time_to_speak)
+static void expect_refusal_at_the_deadline(const char *producer, enum yk_usage_error error)
 {
     pair_room();
-    pair.rig.is_complete = true; /* one that started just now may have been missed */
-    pair_start_pair("dec-1", "enc-9");
+    pair.rig.is_complete = true; /* the producer may still be starting */
+    pair_start_pair("dec-1", producer);
     ck_assert_uint_eq(pair_pass(pair.operation.deadline - 1), 0);
     ck_assert_int_eq(pair.operation.outcome, YK_OUTCOME_NONE);
     pair.rig.now = pair.operation.deadline;
-    IS_MISTAKE(YK_USAGE_ERROR_NO_PRODUCER);
+    IS_MISTAKE(error);
     ck_assert_ptr_eq(pair.operation.wrong_endpoint, &pair.operation.producer);
 }
-END_TEST
 
-START_TEST(a_name_that_cannot_be_an_id_is_waited_for_too)
+START_TEST(a_producer_that_nobody_knows_is_refused_when_it_had_the_time_to_speak)
 {
-    pair_room();
-    pair.rig.is_complete = true;
-    pair_start_pair("dec-1", "Sky Sports");
-    ck_assert_uint_eq(pair_pass(pair.operation.deadline - 1), 0);
-    ck_assert_int_eq(pair.operation.outcome, YK_OUTCOME_NONE);
-    pair.rig.now = pair.operation.deadline;
-    IS_MISTAKE(YK_USAGE_ERROR_UNKNOWN);
+    expect_refusal_at_the_deadline("enc-9", YK_USAGE_ERROR_NO_PRODUCER);
+    expect_refusal_at_the_deadline("Sky Sports", YK_USAGE_ERROR_UNKNOWN);
 }
 END_TEST
 
@@ -389,7 +383,6 @@ int main(void)
         a_producer_heard_after_the_save_ends_the_waiting,
         a_word_nobody_used_as_an_id_may_be_a_name_still_to_be_heard,
         a_producer_that_nobody_knows_is_refused_when_it_had_the_time_to_speak,
-        a_name_that_cannot_be_an_id_is_waited_for_too,
         without_an_agent_one_lost_announcement_makes_no_typing_error,
         a_producer_that_speaks_while_it_is_looked_for_is_taken,
         a_producer_that_is_off_is_taken_at_once,
