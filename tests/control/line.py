@@ -104,10 +104,13 @@ def test_answers_come_in_the_order_asked_and_followers_follow(lab):
 
 def test_panels_refuse_an_encrypted_source_for_a_screen_that_cannot_decrypt(lab):
     site = Site(lab, screens=1, desks=1)
-    Crowd(lab.host("rack")).add("safe", "producer", "Safe", media={"group": "239.10.0.5", "port": 5004, "seal": "x"})
-    site.control.wait_heard("safe")
+    crowd = Crowd(lab.host("rack"))
+    crowd.add("safe", "producer", "Safe", media={"group": "239.10.0.5", "port": 5004, "seal": "x"})
+    crowd.add("old", "consumer", "Old")
+    site.control.wait_heard("safe", "old")
+    site.call("PUT", "/screens/old", {"number": 2})
     site.call("PUT", "/sources/safe", {"number": 4})
-    reply = site.line().ask("ROUTE tv-1 safe")
+    reply = site.line().ask("ROUTE old safe")
     true(reply.startswith("ERR ") and "the source is encrypted" in reply, reply)
-    site.hub().request(ROUTING, "0 4").until(f"{ROUTING}\n0 0")
-    equal(site.saved(), [0], "the screen's source")
+    site.hub().request(ROUTING, "1 4").until(f"{ROUTING}\n1 0")
+    equal(crowd.nodes["old"]["pairing"]["producer"], None, "the screen's source")

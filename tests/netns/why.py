@@ -9,6 +9,7 @@ import agent
 import case
 import igmp
 from case import equal, exits, true
+from crowd import Crowd
 from lab import need_raw_sockets, wait_for
 
 READS_NOTHING = """import socket, sys, time
@@ -55,13 +56,15 @@ def test_media_with_an_extra_member_keep_their_address(lab):
 
 
 def test_tools_explain_a_screen_that_cannot_decrypt(lab):
-    dec = case.decoder(lab)
-    exits(dec.yoke("pair", "dec", "enc", "--blind"), 0, "pair with a source that is not known yet")
-    case.encoder(lab, media={**case.MEDIA, "seal": f"{0:08}-{0:032}"})
-    dec.wait_state("active")
-    true("239.10.0.5:5004 (encrypted)" in exits(dec.yoke("list"), 0, "list").out, "the source's media")
-    broken(dec, "dec", "picture", "the source is encrypted", "key rotation")
-    case.refused(dec.yoke("pair", "dec", "enc"), 1, "the source is encrypted", "--plain", "can then watch")
+    """Like an old agent, it lists no formats, and calls itself active."""
+    pairing = {"producer": "enc", "version": [1, "op"]}
+    Crowd(lab.host("dec")).add("dec", "consumer", "Screen", state="active", pairing=pairing)
+    enc = case.encoder(lab, media={**case.MEDIA, "seal": f"{0:08}-{0:032}"})
+    enc.wait_state("active")
+    enc.wait_hears("dec")
+    true("239.10.0.5:5004 (encrypted)" in exits(enc.yoke("list"), 0, "list").out, "the source's media")
+    broken(enc, "dec", "picture", "the source is encrypted", "key rotation")
+    case.refused(enc.yoke("pair", "dec", "enc"), 1, "the source is encrypted", "--plain", "can then watch")
 
 
 def test_a_picture_that_comes_is_whole(lab):

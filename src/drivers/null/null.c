@@ -106,6 +106,8 @@ static void describe(void *context, struct yk_driver_traits *out)
                           YK_SETTING_BIT(YK_SETTING_ROTATE) | YK_SETTING_BIT(YK_SETTING_VOLUME) |
                           YK_SETTING_BIT(YK_SETTING_BEZEL) | YK_SETTING_BIT(YK_SETTING_TILE) |
                           YK_SETTING_BIT(YK_SETTING_CAPTIONS) | YK_SETTING_BIT(YK_SETTING_MESSAGE);
+        /* A screen that lists no format is refused encrypted sources. */
+        out->traits.decodes = YK_FORMAT_CHANNEL | YK_FORMAT_STREAM | YK_FORMAT_SEALED;
     }
 }
 

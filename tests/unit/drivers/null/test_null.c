@@ -99,13 +99,31 @@ START_TEST(only_a_screen_takes_settings)
 }
 END_TEST
 
+START_TEST(a_screen_is_offered_every_format)
+{
+    struct yk_driver_traits screen = {0};
+    struct driver_rig rig;
+
+    rig_open(&rig, &yk_driver_null, "{\"type\": \"null\"}", &rig_consumer);
+    yk_driver_null.describe(rig.self, &screen);
+    rig_close(&rig);
+    ck_assert_uint_eq(screen.traits.decodes,
+                      YK_FORMAT_CHANNEL | YK_FORMAT_STREAM | YK_FORMAT_SEALED);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
-        any_media_is_active_at_once,  a_detach_is_confirmed_at_once,
-        a_poll_tells_what_is_there,   an_unknown_member_is_refused_with_its_place,
-        any_configured_media_will_do, what_an_encoder_or_a_screen_would_do_is_logged,
-        only_a_screen_takes_settings, NULL,
+        any_media_is_active_at_once,
+        a_detach_is_confirmed_at_once,
+        a_poll_tells_what_is_there,
+        an_unknown_member_is_refused_with_its_place,
+        any_configured_media_will_do,
+        what_an_encoder_or_a_screen_would_do_is_logged,
+        only_a_screen_takes_settings,
+        a_screen_is_offered_every_format,
+        NULL,
     };
 
     return suite_main("null", tests);
