@@ -179,7 +179,7 @@ def test_a_screen_gets_the_cause_from_a_waiting_encoder(lab):
     need_encoder()
     folder = lab.dir / "ads"
     folder.mkdir()
-    encoder = case.encoder(lab, media=MEDIA, driver=source(f"file:{folder}"))
+    encoder = case.encoder(lab, media=MEDIA, driver=source(f"file:{folder}", encrypt=False))
     decoder = case.decoder(lab, driver={"type": "igmp", "interface": "eth0"})
     case.pair(decoder, "dec", "enc", wait="applied")
     decoder.wait_status("the cause", lambda status: (status["self"]["verdict"] or {}).get("code") == "folder-empty")
