@@ -16,8 +16,15 @@ sys.path.append(str(ROOT / "tests/present"))
 from meeting import Meeting
 
 
+class PlainMeeting(Meeting):
+    """A browser screen before 0.10.0 cannot show an encrypted source."""
+
+    def add_source(self, name, group, **members):
+        return super().add_source(name, group, **members, encrypt=False)
+
+
 def test_old_screens_show_a_presentation_and_are_healthy_without_one(lab: Lab) -> None:
-    old_yoke, meeting, host = released_yoke(lab, "0.5.0"), Meeting(lab), lab.host("old")
+    old_yoke, meeting, host = released_yoke(lab, "0.5.0"), PlainMeeting(lab), lab.host("old")
     host.run(["mount", "--bind", old_yoke.parent, BUILD])
 
     class OldScreen(Screen):
