@@ -46,7 +46,7 @@ bench-web: web ## benchmark: compare a still web page with a still desktop, and 
 	$(Q)BUILD=$(BUILD) bench/web
 
 .PHONY: bench-gateway
-bench-gateway: gateway encoder preview ## benchmark: measure browser screens [ONLY="change switch try one sixteen long" MINUTES=30]
+bench-gateway: gateway encoder preview ## benchmark: measure browser screens [ONLY="change switch try one eight sixteen long" MINUTES=30]
 	$(Q)tools/deps gateway-test gateway-long try
 	$(Q)BUILD=$(BUILD) bench/gateway --rounds $(ROUNDS) $(addprefix --minutes ,$(MINUTES)) $(ONLY)
 
@@ -82,10 +82,10 @@ bench-usb-link: ## benchmark: compare the encrypted USB link with plain TCP, wit
 	$(Q)BUILD=$(BUILD) bench/usb-link $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS))
 
 .PHONY: bench-encryption
-bench-encryption: ## benchmark: measure the CPU time that encrypted video adds [ROUNDS=4]
-	$(Q)tools/deps bench-media
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-player.so $(BUILD)/yoke-encoder
-	$(Q)BUILD=$(BUILD) bench/encryption $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS))
+bench-encryption: ## benchmark: measure what encrypted video costs [ROUNDS=4 ONLY="cpu rotation"]
+	$(Q)tools/deps bench-media screen-basics
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(addprefix $(BUILD)/yoke-,player.so encoder web)
+	$(Q)BUILD=$(BUILD) bench/encryption $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS)) $(ONLY)
 
 bench-upload: encoder ## benchmark: compare an upload to a box with curl and nginx [MB=1000 ROUNDS=3]
 	$(Q)tools/deps bench-upload
