@@ -218,7 +218,7 @@ def test_a_screen_that_cannot_take_part_gets_its_reason(lab):
     site.control.wait_heard(*site.crowd.nodes)
     for source, screen, reason in (
         ("plain", "receiver", "only Just Add Power transmitters"),
-        ("sealed", "tablet", "an encrypted source"),
+        ("sealed", "tablet", "admit browser screens"),
     ):
         with connect_encoder(site.control, source.encode()):
             wait_for("the encoder's connection", lambda source=source: site.control.devices()[source].get("laptop"))

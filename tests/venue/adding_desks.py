@@ -200,6 +200,18 @@ def test_a_source_with_auto_has_max_pixels_while_it_is_a_computer(lab: Lab) -> N
         )
 
 
+def test_a_new_source_with_a_chosen_group_is_said_to_be_encrypted(lab: Lab) -> None:
+    def warns(*words: str) -> bool:
+        return "cannot show it; if they must" in exits(host.yoke(*words), 0, " ".join(words)).err
+
+    host = Host(lab)
+    add = ("add", "source", "b", "--dry-run", "--from", "test")
+    equal(warns(*add), False, "a warning for a new source")
+    equal(warns(*add, "--stream", "239.10.7.8:5004"), True, "a warning for a chosen group")
+    equal(warns(*add, "--stream", "239.10.7.8:5004", "--plain"), False, "a warning for a plain source")
+    refused(host.yoke(*add, "--plain", "--encrypt"), 64, "--plain cannot be combined with --encrypt")
+
+
 def test_a_computer_gets_low_delay_with_its_sound(lab: Lab) -> None:
     host = Host(lab)
     card = "--from capture:/dev/null"

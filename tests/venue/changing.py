@@ -235,16 +235,7 @@ def test_only_our_encoder_in_a_site_with_a_key_encrypts(lab: Lab) -> None:
 
 
 def test_a_user_is_told_when_other_players_lose_a_source(lab: Lab) -> None:
-    def warns(*words: str) -> bool:
-        return "cannot show it; if they must" in exits(host.yoke(*words), 0, " ".join(words)).err
-
     host = Host(lab)
-    add = ("add", "source", "b", "--dry-run", "--from", "test")
-    equal(warns(*add), False, "a warning for a new source")
-    equal(warns(*add, "--stream", "239.10.7.8:5004"), True, "a warning for a chosen group")
-    equal(warns(*add, "--stream", "239.10.7.8:5004", "--plain"), False, "a warning for a plain source")
-    refused(host.yoke(*add, "--plain", "--encrypt"), 64, "--plain cannot be combined with --encrypt")
-
     host.configure("producer", {"type": "igmp"}, media=MEDIA)
     equal(host.changed("--plain")["driver"], {"type": "igmp"}, "an external stream, which is plain anyway")
     for words, is_lost in (

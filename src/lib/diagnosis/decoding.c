@@ -33,7 +33,7 @@ bool yk_formats_fit(yk_formats decodes, yk_formats source)
 
 bool yk_can_decode(const struct yk_peer *screen, const struct yk_peer *source)
 {
-    return yk_decoding_refusal(screen, source) == NULL;
+    return yk_decoding_refusal(screen, source).cause == NULL;
 }
 
 bool yk_is_browser(const struct yk_peer *screen)
@@ -49,51 +49,60 @@ bool yk_lacks_decryption(const struct yk_peer *screen, const struct yk_peer *sou
            is_sealed(formats) && !yk_formats_fit(decodes, formats);
 }
 
-static const char *format_refusal(yk_formats decodes, yk_formats source)
+static struct yk_misfit encryption_misfit(yk_formats decodes)
 {
-    if (yk_formats_fit(decodes, source)) {
-        return NULL;
+    if ((decodes & YK_FORMAT_BROWSER) != 0) {
+        return (struct yk_misfit){YK_NOT_FOR_BROWSERS, YK_ADMIT_BROWSERS};
     }
-    if (is_sealed(source) && (decodes & YK_FORMAT_BROWSER) != 0) {
-        return YK_NOT_FOR_BROWSERS;
-    }
-    if (is_sealed(source) && decodes != YK_FORMAT_CHANNEL) {
-        return YK_NOT_FOR_OTHER_PLAYERS;
-    }
-    return source == YK_FORMAT_CHANNEL
-               ? "only a Just Add Power receiver can show a Just Add Power transmitter"
-               : "a Just Add Power receiver can show only Just Add Power transmitters";
+    return (struct yk_misfit){YK_NOT_FOR_OTHERS, YK_ADMIT_OTHERS};
 }
 
-const char *yk_decoding_misfit(struct yk_decoding_end screen, struct yk_decoding_end source)
+static const char *family_refusal(struct yk_decoding_end screen, struct yk_decoding_end source)
 {
     if (source.system->size > 0) {
-        if (yk_id_equal(screen.system, source.system)) {
-            return NULL;
-        }
         return screen.system->size > 0
                    ? "the source and the screen belong to different switchers"
                    : "the source is an input of a switcher, and only its outputs can show it";
     }
-    if (screen.system->size == 0) {
-        return format_refusal(screen.formats, source.formats);
+    if (screen.system->size > 0) {
+        return screen.formats == 0
+                   ? "the screen is an output of a switcher, and can show only its inputs"
+                   : "the screen is an output of a switcher, and can show only its inputs and "
+                     "unencrypted streams";
     }
-    if (source.formats == 0 || (screen.formats & source.formats) != 0) {
-        return NULL;
-    }
-    if (screen.formats != 0 && is_sealed(source.formats)) {
-        return YK_NOT_FOR_OTHER_PLAYERS;
-    }
-    return screen.formats == 0
-               ? "the screen is an output of a switcher, and can show only its inputs"
-               : "the screen is an output of a switcher, and can show only its inputs and "
-                 "unencrypted streams";
+    return source.formats == YK_FORMAT_CHANNEL
+               ? "only a Just Add Power receiver can show a Just Add Power transmitter"
+               : "a Just Add Power receiver can show only Just Add Power transmitters";
 }
 
-const char *yk_decoding_refusal(const struct yk_peer *screen, const struct yk_peer *source)
+static bool ends_fit(struct yk_decoding_end screen, struct yk_decoding_end source)
+{
+    if (source.system->size > 0) {
+        return yk_id_equal(screen.system, source.system);
+    }
+    if (screen.system->size > 0) {
+        return source.formats == 0 || (screen.formats & source.formats) != 0;
+    }
+    return yk_formats_fit(screen.formats, source.formats);
+}
+
+struct yk_misfit yk_decoding_misfit(struct yk_decoding_end screen, struct yk_decoding_end source)
+{
+    struct yk_decoding_end plain = {YK_FORMAT_STREAM, source.system};
+
+    if (ends_fit(screen, source)) {
+        return (struct yk_misfit){0};
+    }
+    if (is_sealed(source.formats) && ends_fit(screen, plain)) {
+        return encryption_misfit(screen.formats);
+    }
+    return (struct yk_misfit){.cause = family_refusal(screen, source)};
+}
+
+struct yk_misfit yk_decoding_refusal(const struct yk_peer *screen, const struct yk_peer *source)
 {
     if (screen == NULL || source == NULL || screen->kind == YK_KIND_USB) {
-        return NULL;
+        return (struct yk_misfit){0};
     }
     return yk_decoding_misfit(
         (struct yk_decoding_end){screen->traits.decodes, &screen->traits.system},

@@ -12,6 +12,12 @@ struct yk_decoding_end {
     const struct yk_id *system; /* its switcher, or "none" */
 };
 
+/* Why a screen cannot show a source, in sentences without names. */
+struct yk_misfit {
+    const char *cause;  /* NULL: it can */
+    const char *remedy; /* NULL: only another source helps */
+};
+
 /* The formats that a source's media can be received in. 0 when `source` is NULL, or its media are
  * missing or of another kind. */
 yk_formats yk_formats_of(const struct yk_peer *source);
@@ -22,8 +28,6 @@ bool yk_can_decode(const struct yk_peer *screen, const struct yk_peer *source);
 bool yk_is_browser(const struct yk_peer *screen);
 /* True when only the encryption of `source`, which may be NULL, keeps the screen from showing it. */
 bool yk_lacks_decryption(const struct yk_peer *screen, const struct yk_peer *source);
-/* Why the screen cannot show the source, in a sentence without names, and with the remedy if
- * encryption is the cause. NULL when it can. */
-const char *yk_decoding_misfit(struct yk_decoding_end screen, struct yk_decoding_end source);
+struct yk_misfit yk_decoding_misfit(struct yk_decoding_end screen, struct yk_decoding_end source);
 /* The same for two nodes. Either may be NULL. */
-const char *yk_decoding_refusal(const struct yk_peer *screen, const struct yk_peer *source);
+struct yk_misfit yk_decoding_refusal(const struct yk_peer *screen, const struct yk_peer *source);

@@ -140,8 +140,12 @@ static bool check_stream(struct yk_walk *walk)
 static bool check_picture(struct yk_walk *walk)
 {
     const struct yk_node_verdict *verdict = &walk->checks->verdict;
+    struct yk_misfit misfit = yk_decoding_refusal(walk->consumer, walk->producer);
     char text[YK_TROUBLE_MAX];
 
+    if (misfit.remedy != NULL) {
+        return yk_walk_broken(walk, "picture", misfit.remedy, "%s", misfit.cause);
+    }
     return !yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now) ||
            yk_walk_broken(walk, "picture", yk_verdict_remedy(verdict).text, "%s", text);
 }

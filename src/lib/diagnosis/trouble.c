@@ -291,8 +291,13 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
 
     if ((fault == YK_FAULT_BAD_MEDIA || fault == YK_FAULT_CANNOT_DECRYPT) &&
         !yk_can_decode(peer, source)) {
+        struct yk_misfit misfit = yk_decoding_refusal(peer, source);
+
         PUT(writer, "cannot decode %s: %s", yk_label(label, peers, &peer->pairing.producer),
-            yk_decoding_refusal(peer, source));
+            misfit.cause);
+        if (misfit.remedy != NULL) {
+            advise(writer, misfit.remedy);
+        }
         return true;
     }
     if (fault == YK_FAULT_OTHER_NETWORK && !writer->verdict->is_on_box) {

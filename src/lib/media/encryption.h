@@ -11,13 +11,14 @@ enum yk_encryption {
 };
 
 /* Why a screen cannot show an encrypted source, and the way out, in a shell and on a box. */
-#define YK_NOT_FOR_BROWSERS                                                                      \
-    "the source is encrypted for yoke's players only; admit browser screens with \"yoke change " \
-    "SOURCE --reset encrypt\", or in the form of a box's source"
-#define YK_NOT_FOR_OTHER_PLAYERS                                                              \
-    "the source is encrypted, and the screen does not use yoke's player; send it plain with " \
-    "\"yoke change SOURCE --plain\", or in the form of a box's source, but anyone on the "    \
-    "network can then watch"
+#define YK_NOT_FOR_BROWSERS "the source is encrypted for yoke's players only"
+#define YK_ADMIT_BROWSERS                                                                         \
+    "admit browser screens with \"yoke change SOURCE --reset encrypt\", or on a box under \"Who " \
+    "can watch\" in the source's form"
+#define YK_NOT_FOR_OTHERS "the source is encrypted, and the screen does not use yoke's own player"
+#define YK_ADMIT_OTHERS                                                                         \
+    "run \"yoke change SOURCE --plain\", or on a box change \"Who can watch\" in the source's " \
+    "form, but anyone on the network can then watch"
 /* Ends a refusal of media that have no room for the seal. */
 #define YK_OR_OMIT_SEAL ", or set \"encrypt\": false in driver, which lets anyone watch"
 

@@ -409,10 +409,12 @@ static void explain_cannot_decode(const struct yk_request *operation, const char
 {
     const struct yk_peers *peers = &operation->observer->site.peers;
     const struct yk_peer *screen = yk_peers_find(peers, &operation->consumer.id);
-    const char *reason = yk_decoding_refusal(screen, yk_peers_find(peers, &operation->producer.id));
+    struct yk_misfit misfit =
+        yk_decoding_refusal(screen, yk_peers_find(peers, &operation->producer.id));
 
-    yk_print_error("%s: %s; its pairing is unchanged, choose another source (see yoke list)",
-                   consumer, reason != NULL ? reason : "cannot decode this source");
+    yk_print_error("%s: %s; its pairing is unchanged, %s", consumer,
+                   misfit.cause != NULL ? misfit.cause : "cannot decode this source",
+                   misfit.remedy != NULL ? misfit.remedy : "choose another source (see yoke list)");
 }
 
 static void explain_wall(const struct yk_request *operation, struct yk_context *context,

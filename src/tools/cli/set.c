@@ -140,8 +140,11 @@ static bool all_can_show(const struct run *run, const struct yk_peer *source)
 
         if (screen != NULL && yk_setting_in(screen->traits.can, YK_SETTING_FALLBACK) &&
             !yk_can_decode(screen, source)) {
-            yk_print_error("fallback=%s: %s cannot show it: %s", source->entry.id.text,
-                           screen->entry.id.text, yk_decoding_refusal(screen, source));
+            struct yk_misfit misfit = yk_decoding_refusal(screen, source);
+
+            yk_print_error("fallback=%s: %s cannot show it: %s; %s", source->entry.id.text,
+                           screen->entry.id.text, misfit.cause,
+                           misfit.remedy != NULL ? misfit.remedy : "choose another source");
             return false;
         }
         if (!yk_can_reach(source, screen)) {

@@ -301,8 +301,8 @@ START_TEST(only_formats_that_are_known_to_differ_are_refused)
         formats = yk_formats_of(peer_of("sky"));
         ck_assert(yk_formats_fit(YK_FORMAT_CHANNEL, formats) == cases[i].by_receiver);
         ck_assert((yk_decoding_misfit((struct yk_decoding_end){YK_FORMAT_STREAM, &none},
-                                      (struct yk_decoding_end){formats, &none}) == NULL) ==
-                  cases[i].by_player);
+                                      (struct yk_decoding_end){formats, &none})
+                       .cause == NULL) == cases[i].by_player);
         ck_assert(yk_can_decode(peer_of("tv"), peer_of("sky")));
     }
     cli_rig_fini(&rig);

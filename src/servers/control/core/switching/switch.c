@@ -255,7 +255,7 @@ struct yk_objection yk_source_objection(const struct yk_rights *rights,
                                         const struct yk_device *screen, const struct yk_id *id)
 {
     const struct yk_device *source = yk_device_find(rights->control, id->text);
-    const char *why;
+    struct yk_misfit misfit;
     json_t *unreached;
 
     if (id->size == 0) {
@@ -280,10 +280,16 @@ struct yk_objection yk_source_objection(const struct yk_rights *rights,
     if (unreached != NULL) {
         return refusal(YK_OTHER_NETWORK, unreached);
     }
-    why = yk_decoding_misfit(decoding_of(screen), decoding_of(source));
+    misfit = yk_decoding_misfit(decoding_of(screen), decoding_of(source));
+    if (misfit.remedy != NULL) {
+        return refusal(YK_CANNOT_DECODE,
+                       json_sprintf("cannot show %s: %s; %s", yk_device_name(source), misfit.cause,
+                                    misfit.remedy));
+    }
     return refusal(YK_CANNOT_DECODE,
-                   why != NULL ? json_sprintf("cannot show %s: %s", yk_device_name(source), why)
-                               : NULL);
+                   misfit.cause != NULL
+                       ? json_sprintf("cannot show %s: %s", yk_device_name(source), misfit.cause)
+                       : NULL);
 }
 
 static struct yk_objection pairing_objection(const struct yk_switch_line *line,
