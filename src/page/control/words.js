@@ -135,7 +135,7 @@ function sentencesOf(screen) {
 }
 
 /**
- * @typedef {object} Audience
+ * @typedef {object} Encryption
  * @property {boolean | null} encrypt as a request has it
  * @property {string} title
  * @property {string} hint
@@ -144,9 +144,9 @@ function sentencesOf(screen) {
 
 /**
  * Who can watch a source, by the `encryption` that its box lists.
- * @type {Record<string, Audience>}
+ * @type {Record<string, Encryption>}
  */
-const AUDIENCES = {
+const ENCRYPTIONS = {
   site: {
     encrypt: null,
     title: "This site's screens",
@@ -168,19 +168,19 @@ const AUDIENCES = {
 
 /**
  * How to change who can watch a source: in its form if a box runs it, and otherwise in a shell.
- * @type {(source: Device, audience: Audience, option: string) => string}
+ * @type {(source: Device, encryption: Encryption, option: string) => string}
  */
-const audienceRemedy = (source, { title }, option) => source.box
+const encryptionRemedy = (source, { title }, option) => source.box
   ? `an admin can change the source's "Who can watch" to "${title}"`
   : `an admin can run "yoke change ${source.id} ${option}" on the source's host`;
 
 /** @param {Device} source */
 const plainRemedy = (source) =>
-  audienceRemedy(source, AUDIENCES.none, "--plain") + (source.box ? "" : "; anyone on the network can then watch");
+  encryptionRemedy(source, ENCRYPTIONS.none, "--plain") + (source.box ? "" : "; anyone on the network can then watch");
 
 /** @type {(screen: ScreenView | undefined, source: Device) => string} */
 const cannotDecryptText = (screen, source) => `cannot decrypt ${sourceName(source.id)} ` + (screen?.decodes?.includes("browser")
-  ? `in a browser; ${audienceRemedy(source, AUDIENCES.site, "--reset encrypt")}`
+  ? `in a browser; ${encryptionRemedy(source, ENCRYPTIONS.site, "--reset encrypt")}`
   : `without yoke's own player, 0.3.0 or later; for another player, ${plainRemedy(source)}`);
 
 // Why a line of a switch did not go, or null when it went.

@@ -2,15 +2,15 @@
 
 /**
  * A box before 0.10.0 encrypts only on request, and cannot store the choice not to.
- * @type {Record<string, Audience>}
+ * @type {Record<string, Encryption>}
  */
-const OLD_BOX_AUDIENCES = {
+const OLD_BOX_ENCRYPTIONS = {
   site: {
     encrypt: null,
     title: "Anyone, until the box is updated",
     hint: "The video is not encrypted. After an update of the box, only this site's screens can show it.",
   },
-  players: AUDIENCES.players,
+  players: ENCRYPTIONS.players,
 };
 
 /**
@@ -20,7 +20,7 @@ const OLD_BOX_AUDIENCES = {
 function blankedText(source, formats) {
   const blanked = screenList().filter(
     (/** @type {ScreenView} */ screen) =>
-      [screen.shows, screen.asked?.source, screen.settings?.fallback].includes(source) &&
+      [screen.shows, askedOf(screen)?.source, screen.settings?.fallback].includes(source) &&
       !sharesFormat(screen.decodes ?? [], formats),
   );
   return blanked.length > 0 ? `These screens use this source, and would go blank: ${screensText(idsOf(blanked))}.` : "";
@@ -38,18 +38,18 @@ function encryptionField(stored, isMulticast) {
   const warning = make("p", "form-warning");
   const isChosenPlain = stored.encrypt === false && stored.encryption === "none"; // as `recreate` reads an export
   const initial = stored.encrypt ? "players" : isChosenPlain ? "none" : "site";
-  let audiences = AUDIENCES;
+  let offered = ENCRYPTIONS;
 
   function update() {
-    const audience = isMulticast() ? undefined : audiences[select.value];
+    const encryption = isMulticast() ? undefined : offered[select.value];
     setHidden(choice, isMulticast());
     setText(
       hint,
       isMulticast()
         ? "Anyone on the network can watch a multicast stream. The box cannot encrypt it."
-        : (audience?.hint ?? ""),
+        : (encryption?.hint ?? ""),
     );
-    setText(warning, stored.id && audience?.formats ? blankedText(stored.id, audience.formats) : "");
+    setText(warning, stored.id && encryption?.formats ? blankedText(stored.id, encryption.formats) : "");
     setHidden(warning, !warning.textContent);
   }
 
@@ -61,17 +61,17 @@ function encryptionField(stored, isMulticast) {
     update,
     offer(box) {
       const chosen = select.value || initial;
-      audiences = natural(box.version, "0.10.0") < 0 ? OLD_BOX_AUDIENCES : AUDIENCES;
+      offered = natural(box.version, "0.10.0") < 0 ? OLD_BOX_ENCRYPTIONS : ENCRYPTIONS;
       setOptions(
         select,
-        Object.entries(audiences).map(([name, { title }]) => [name, title]),
+        Object.entries(offered).map(([name, { title }]) => [name, title]),
       );
-      select.value = chosen in audiences ? chosen : "site";
+      select.value = chosen in offered ? chosen : "site";
       update();
     },
     read() {
       const chosen = isMulticast() ? "site" : select.value || initial;
-      return chosen === initial ? {} : { encrypt: AUDIENCES[chosen].encrypt };
+      return chosen === initial ? {} : { encrypt: ENCRYPTIONS[chosen].encrypt };
     },
   };
 }
