@@ -157,7 +157,7 @@ def test_a_password_is_shown_nowhere(lab):
     equal((box.etc / "cam.json").stat().st_mode & 0o007, 0, "permissions of others")
     running = box.host.spawn("cam", [agent.YOKE, "agent", "--config", "/etc/yoke/cam.json", "--log-level", "debug"])
     wait_for("the cause", lambda: "server-unreachable" in box.yoke("list", "--json").out, explain=running.log)
-    outputs += [adding.log(), running.log(), box.yoke("list", "--json"), box.yoke("status", "--json")]
+    outputs += [adding.log(), running.log(), box.yoke("list", "--json"), box.yoke("why", "cam", "--json")]
     true(secret not in process_list(), "the password is in ps")
     running.end()
     text = (box.etc / "cam.json").read_text()
