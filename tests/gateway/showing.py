@@ -175,6 +175,7 @@ def a_source_for_players_only_is_refused(patio, tablet):
     case.true("--plain" not in advice, f"a browser needs no plain source: {advice}")
     records = Reader(tablet.host, patio.screen).records()
     case.equal({next(records)[0] for _ in range(5)}, {"D"}, "what the link gives")
+    patio.open(tablet)  # the reader has taken the screen over
     red.stop()
     del red.config["driver"]["encrypt"]
     red.write_config()
