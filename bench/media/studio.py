@@ -15,6 +15,7 @@ from lab import Host, Lab, LabError, Process, command
 from media.display import Display, Size
 from media.painter import Painter
 from media.tap import Tap
+from stream_key import StreamKey
 
 GROUP = screen.RED
 KEYFRAME_PERIOD_S = 5  # of yoke-encoder; quality and bit rate vary with it, so measure whole periods
@@ -108,7 +109,7 @@ class Studio(Lab):
         self, host: Host, settings: dict[str, object], group: str = GROUP, env: dict[str, str] | None = None
     ) -> None:
         """Starts a source's agent, with the host's name as its ID."""
-        Agent(
+        source = Agent(
             host,
             host.name,
             "producer",
@@ -117,6 +118,8 @@ class Studio(Lab):
             more=LOGGING,
         ).start(env=env)
         self._operator.wait_hears(host.name)
+        if group == GROUP and "source" in settings:
+            self.tap.key = StreamKey(source)
 
     def add_desktop_source(self, desktop: Display, **settings: object) -> None:
         self.add_source(desktop.host, {"source": "desktop", **settings}, env={"DISPLAY": desktop.display})

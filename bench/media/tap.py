@@ -10,6 +10,7 @@ from collections.abc import Iterator
 import screen
 from lab import Host
 from relay import AUDIO_PID
+from stream_key import StreamKey
 
 SO_RCVBUFFORCE, SO_TIMESTAMPNS = 33, 35
 TIMESPEC = struct.Struct("ll")
@@ -23,6 +24,7 @@ VIDEO_START_CODE = b"\0\0\1\xe0"
 class Datagram:
     at: float
     data: bytes
+    size: int  # on the wire, with the encryption's overhead
 
     def is_repair(self) -> bool:
         return _pid(self.data) == NULL_PID and self.data.startswith(REPAIR_PREFIX, 4)
@@ -42,6 +44,7 @@ def _pid(packet: bytes) -> int:
 class Tap:
     def __init__(self, host: Host, group: str) -> None:
         self.datagrams: list[Datagram] = []
+        self.key: StreamKey | None = None
         self._socket: socket.socket = screen.join(host, group)
         self._socket.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 64 << 20)
         self._socket.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMPNS, 1)
@@ -57,11 +60,15 @@ class Tap:
             except BlockingIOError:
                 return
             seconds, nanoseconds = TIMESPEC.unpack(control[0][2])
-            self.datagrams.append(Datagram(seconds - epoch + nanoseconds / 1e9, data))
+            self.datagrams.append(Datagram(seconds - epoch + nanoseconds / 1e9, data, len(data)))
 
     def between(self, start: float, end: float) -> list[Datagram]:
+        """Decrypts only now, so that this work does not disturb a measurement."""
         self.read()
-        return [datagram for datagram in self.datagrams if start <= datagram.at < end]
+        found = [datagram for datagram in self.datagrams if start <= datagram.at < end]
+        if self.key is None:
+            return found
+        return [dataclasses.replace(datagram, data=self.key.decrypt(datagram.data)) for datagram in found]
 
 
 def _packets(datagrams: list[Datagram]) -> Iterator[tuple[float, bytes]]:
@@ -91,7 +98,7 @@ def has_audio(datagrams: list[Datagram]) -> bool:
 
 
 def kbits_per_s(datagrams: list[Datagram], seconds: float) -> float:
-    return sum(len(datagram.data) for datagram in datagrams) * 8 / 1000 / seconds
+    return sum(datagram.size for datagram in datagrams) * 8 / 1000 / seconds
 
 
 def largest_burst(datagrams: list[Datagram], seconds: float) -> int:
@@ -100,8 +107,8 @@ def largest_burst(datagrams: list[Datagram], seconds: float) -> int:
     size = largest = 0
     for datagram in datagrams:
         window.append(datagram)
-        size += len(datagram.data)
+        size += datagram.size
         while window[0].at < datagram.at - seconds:
-            size -= len(window.popleft().data)
+            size -= window.popleft().size
         largest = max(largest, size)
     return largest

@@ -1,0 +1,35 @@
+"""Decrypts a source's stream as a holder of the site key does, written from docs/protocol.md#encrypted-video."""
+
+import ctypes
+import hmac
+
+import agent
+import case
+
+COUNTER_SIZE, NONCE_SIZE, TAG_SIZE = 8, 12, 16
+SET_TAG = 0x11  # EVP_CTRL_AEAD_SET_TAG
+
+libcrypto = ctypes.CDLL("libcrypto.so.3")
+libcrypto.EVP_CIPHER_CTX_new.restype = libcrypto.EVP_chacha20_poly1305.restype = ctypes.c_void_p
+CIPHER = ctypes.c_void_p(libcrypto.EVP_chacha20_poly1305())
+CONTEXT = ctypes.c_void_p(libcrypto.EVP_CIPHER_CTX_new())
+
+
+class StreamKey:
+    """It is valid until the source's agent restarts, or gets another site key."""
+
+    def __init__(self, source: agent.Agent) -> None:
+        media = source.wait_status("a seal", lambda status: "seal" in (status["self"]["media"] or {}))["self"]["media"]
+        self._key = hmac.digest(agent.KEY, f"yoke video 1 {media['seal']}\x01".encode(), "sha256")
+
+    def decrypt(self, datagram: bytes) -> bytes:
+        counter, body, tag = datagram[:COUNTER_SIZE], datagram[COUNTER_SIZE:-TAG_SIZE], datagram[-TAG_SIZE:]
+        plain, size = ctypes.create_string_buffer(len(body)), ctypes.byref(ctypes.c_int())
+        case.true(
+            libcrypto.EVP_DecryptInit_ex(CONTEXT, CIPHER, None, self._key, counter.rjust(NONCE_SIZE, b"\0")) == 1
+            and libcrypto.EVP_CIPHER_CTX_ctrl(CONTEXT, SET_TAG, TAG_SIZE, tag) == 1
+            and libcrypto.EVP_DecryptUpdate(CONTEXT, plain, size, body, len(body)) == 1
+            and libcrypto.EVP_DecryptFinal_ex(CONTEXT, plain, size) == 1,
+            "the datagram is authentic",
+        )
+        return plain.raw
