@@ -53,8 +53,8 @@ static int refuse(const struct yk_refusal *why)
 void yk_start_warn_if_open(const struct yk_config *config)
 {
     if (config->psk_file[0] == 0) {
-        yk_start_print_error("OPEN: no psk_file is configured, so anyone on this network can "
-                             "switch screens; " YK_NO_KEY_REMEDY);
+        yk_start_print_error("OPEN: no site key, so anyone on this network can switch screens and "
+                             "watch; " YK_NO_KEY_REMEDY);
     }
 }
 

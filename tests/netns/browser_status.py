@@ -103,7 +103,11 @@ def test_it_refuses_what_it_cannot_do(lab):
     wait_faults(screen, "cannot-decrypt", "browser-closed")
     screen.process.wait_until("the old picture ends", lambda: gateway.last("play", "stop")["order"] == "stop")
     for command in ("pair patio secret", "set patio fallback=secret"):
-        says(screen, command, 'admit browser screens with "yoke change SOURCE --reset encrypt')
+        says(screen, command, 'to admit browser screens, run "yoke change secret --reset encrypt"')
+    case.decoder(lab, "vlc", driver={"type": "igmp", "interface": "eth0"})
+    screen.wait_hears("vlc")
+    for way_out in ("secret --plain", "secret --reset encrypt"):
+        says(screen, "pair vlc patio secret", way_out)
     equal(gateway.last("play", "decrypt"), played, "the last stream that the gateway got")
 
 

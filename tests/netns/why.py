@@ -63,7 +63,7 @@ def test_tools_explain_a_screen_that_cannot_decrypt(lab):
     enc.wait_state("active")
     enc.wait_hears("dec")
     true("239.10.0.5:5004 (encrypted)" in exits(enc.yoke("list"), 0, "list").out, "the source's media")
-    broken(enc, "dec", "picture", "the source is encrypted", "SOURCE --plain")
+    broken(enc, "dec", "picture", "the source is encrypted", "yoke change enc --plain")
     case.refused(enc.yoke("pair", "dec", "enc"), 1, "the source is encrypted", "--plain", "can then watch")
 
 

@@ -238,14 +238,19 @@ def test_a_user_is_told_when_other_players_lose_a_source(lab: Lab) -> None:
     host = Host(lab)
     host.configure("producer", {"type": "igmp"}, media=MEDIA)
     equal(host.changed("--plain")["driver"], {"type": "igmp"}, "an external stream, which is plain anyway")
-    for words, is_lost in (
-        ("--from test", True),
-        ("--encrypt", False),
-        ("--reset encrypt", False),
-        ("--plain", False),
-        ("--reset encrypt", True),
+    for words, losers in (
+        ("--from test", ["VLC"]),
+        ("--encrypt", ["browser screens"]),
+        ("--size 320x180", []),
+        ("--reset encrypt", []),
+        ("--plain", []),
+        ("--reset encrypt", ["VLC"]),
+        ("--plain", []),
+        ("--encrypt", ["VLC", "browser screens"]),
     ):
-        equal("--plain" in exits(host.change(*words.split()), 0, words).err, is_lost, f"a warning for {words}")
+        said = exits(host.change(*words.split()), 0, words).err
+        equal([who for who in ("VLC", "browser screens") if who in said], losers, f"the warnings for {words}")
+    refused(host.change("--plain", "--reset", "encrypt"), 64, "cannot be combined")
     refused(host.change("--reset", "plain"), 64, "--reset")
 
 

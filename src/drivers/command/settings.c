@@ -139,7 +139,7 @@ static bool read_stream(struct yk_switcher_media *media, struct yk_slice json, c
                          "the source is neither an input of a switcher nor a multicast stream");
     }
     if (yk_media_is_sealed(json)) {
-        return yk_refuse(why, YK_EXIT_CONFIG, YK_NOT_FOR_OTHERS "; " YK_ADMIT_OTHERS);
+        return yk_refuse(why, YK_EXIT_CONFIG, YK_NOT_FOR_OTHERS "; " YK_ADMIT_OTHERS, "SOURCE");
     }
     if (json_object_get(object, "program") != NULL || json_object_get(object, "sender") != NULL) {
         return yk_refuse(why, YK_EXIT_CONFIG,

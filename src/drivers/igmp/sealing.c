@@ -109,10 +109,10 @@ bool yk_igmp_sealing_unlock(const struct yk_igmp *self, struct yk_igmp_media *me
         return true;
     }
     if (self->settings.is_browser && !media->admits_browsers) {
-        return yk_refuse(why, YK_EXIT_CONFIG, YK_NOT_FOR_BROWSERS "; " YK_ADMIT_BROWSERS);
+        return yk_refuse(why, YK_EXIT_CONFIG, YK_NOT_FOR_BROWSERS "; " YK_ADMIT_BROWSERS, "SOURCE");
     }
     if (self->screen == NULL) {
-        return yk_refuse(why, YK_EXIT_CONFIG, YK_NOT_FOR_OTHERS "; " YK_ADMIT_OTHERS);
+        return yk_refuse(why, YK_EXIT_CONFIG, YK_NOT_FOR_OTHERS "; " YK_ADMIT_OTHERS, "SOURCE");
     }
     return yk_seal_derive(&media->key, media->seal, auth_of(self), why);
 }

@@ -223,6 +223,11 @@ bool yk_config_set_keys(struct yk_config *config, const json_t *root, struct yk_
                          : json_is_null(member) ? YK_KEY_CHOICE_OPEN
                                                 : YK_KEY_CHOICE_FILE;
     config->psk_file[0] = 0;
+    if (config->key_choice == YK_KEY_CHOICE_FILE && json_string_length(member) == 0) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "psk_file: %s is %s; give the path of the site key; " YK_OPEN_REMEDY,
+                         YK_SHOWN(member), json_is_string(member) ? "empty" : "not a string");
+    }
     if ((config->key_choice == YK_KEY_CHOICE_FILE &&
          !yk_config_set_path(root, "psk_file", YK_PATH_MAX - 1, config->psk_file, why)) ||
         !yk_config_set_path(root, "psk_file_next", YK_PATH_MAX - 1, config->psk_file_next, why)) {

@@ -1,5 +1,7 @@
 #include "diagnosis/decoding.h"
 
+#include <stdio.h>
+
 #include "core/wire/json.h"
 #include "core/wire/stream_address.h"
 #include "media/encryption.h"
@@ -49,12 +51,14 @@ bool yk_lacks_decryption(const struct yk_peer *screen, const struct yk_peer *sou
            is_sealed(formats) && !yk_formats_fit(decodes, formats);
 }
 
-static struct yk_misfit encryption_misfit(yk_formats decodes)
+static struct yk_misfit encryption_misfit(yk_formats decodes, const char *source)
 {
-    if ((decodes & YK_FORMAT_BROWSER) != 0) {
-        return (struct yk_misfit){YK_NOT_FOR_BROWSERS, YK_ADMIT_BROWSERS};
-    }
-    return (struct yk_misfit){YK_NOT_FOR_OTHERS, YK_ADMIT_OTHERS};
+    bool is_browser = (decodes & YK_FORMAT_BROWSER) != 0;
+    struct yk_misfit misfit = {.cause = is_browser ? YK_NOT_FOR_BROWSERS : YK_NOT_FOR_OTHERS};
+
+    snprintf(misfit.remedy, sizeof misfit.remedy, is_browser ? YK_ADMIT_BROWSERS : YK_ADMIT_OTHERS,
+             source);
+    return misfit;
 }
 
 static const char *family_refusal(struct yk_decoding_end screen, struct yk_decoding_end source)
@@ -88,13 +92,13 @@ static bool ends_fit(struct yk_decoding_end screen, struct yk_decoding_end sourc
 
 struct yk_misfit yk_decoding_misfit(struct yk_decoding_end screen, struct yk_decoding_end source)
 {
-    struct yk_decoding_end plain = {YK_FORMAT_STREAM, source.system};
+    struct yk_decoding_end plain = {YK_FORMAT_STREAM, source.system, source.id};
 
     if (ends_fit(screen, source)) {
         return (struct yk_misfit){0};
     }
     if (is_sealed(source.formats) && ends_fit(screen, plain)) {
-        return encryption_misfit(screen.formats);
+        return encryption_misfit(screen.formats, source.id);
     }
     return (struct yk_misfit){.cause = family_refusal(screen, source)};
 }
@@ -105,6 +109,8 @@ struct yk_misfit yk_decoding_refusal(const struct yk_peer *screen, const struct 
         return (struct yk_misfit){0};
     }
     return yk_decoding_misfit(
-        (struct yk_decoding_end){screen->traits.decodes, &screen->traits.system},
-        (struct yk_decoding_end){yk_formats_of(source), &source->traits.system});
+        (struct yk_decoding_end){screen->traits.decodes, &screen->traits.system,
+                                 screen->entry.id.text},
+        (struct yk_decoding_end){yk_formats_of(source), &source->traits.system,
+                                 source->entry.id.text});
 }

@@ -10,12 +10,13 @@
 struct yk_decoding_end {
     yk_formats formats;
     const struct yk_id *system; /* its switcher, or "none" */
+    const char *id;
 };
 
-/* Why a screen cannot show a source, in sentences without names. */
+/* Why a screen cannot show a source. Only the remedy names the source. */
 struct yk_misfit {
-    const char *cause;  /* NULL: it can */
-    const char *remedy; /* NULL: only another source helps */
+    const char *cause; /* NULL: it can */
+    char remedy[256];  /* "": only another source helps */
 };
 
 /* The formats that a source's media can be received in. 0 when `source` is NULL, or its media are

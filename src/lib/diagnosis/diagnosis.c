@@ -418,7 +418,7 @@ void yk_diagnose(struct yk_findings *findings, const struct yk_evidence *evidenc
     check_optional(findings, evidence);
     if (evidence->key[0] == '\0') {
         report(findings, YK_CAUSE_OPEN, NULL,
-               "OPEN: no site key, so anyone on this network can switch screens; %s",
+               "OPEN: no site key, so anyone on this network can switch screens and watch; %s",
                YK_NO_KEY_REMEDY);
     }
     check_senders(findings, &evidence->site->peers);

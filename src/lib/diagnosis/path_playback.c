@@ -143,7 +143,7 @@ static bool check_picture(struct yk_walk *walk)
     struct yk_misfit misfit = yk_decoding_refusal(walk->consumer, walk->producer);
     char text[YK_TROUBLE_MAX];
 
-    if (misfit.remedy != NULL) {
+    if (misfit.remedy[0] != '\0') {
         return yk_walk_broken(walk, "picture", misfit.remedy, "%s", misfit.cause);
     }
     return !yk_verdict_text(text, walk->facts->site, walk->consumer, verdict, walk->facts->now) ||

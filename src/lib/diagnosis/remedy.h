@@ -7,7 +7,7 @@
 
 #define YK_REMEDY_MAX 320
 #define YK_CLOCK_BOX_REMEDY "press \"Use this device's time\" under Settings > Site"
-#define YK_NO_KEY_REMEDY "run \"yoke join\" if other hosts have a site key, or else \"yoke keygen\""
+#define YK_NO_KEY_REMEDY "to add a key with \"yoke keygen\", see docs/install/site-key.md"
 
 struct yk_remedy {
     char text[YK_REMEDY_MAX];

@@ -295,7 +295,7 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
 
         PUT(writer, "cannot decode %s: %s", yk_label(label, peers, &peer->pairing.producer),
             misfit.cause);
-        if (misfit.remedy != NULL) {
+        if (misfit.remedy[0] != '\0') {
             advise(writer, misfit.remedy);
         }
         return true;

@@ -10,15 +10,15 @@ enum yk_encryption {
     YK_ENCRYPTION_NONE     /* false, or yoke's encoder does not send the stream: anyone */
 };
 
-/* Why a screen cannot show an encrypted source, and the way out, in a shell and on a box. */
+/* Why a screen cannot show an encrypted source, and the way out. That takes the source's ID. */
 #define YK_NOT_FOR_BROWSERS "the source is encrypted for yoke's players only"
-#define YK_ADMIT_BROWSERS                                                                         \
-    "admit browser screens with \"yoke change SOURCE --reset encrypt\", or on a box under \"Who " \
-    "can watch\" in the source's form"
+#define YK_ADMIT_BROWSERS                                                                        \
+    "to admit browser screens, run \"yoke change %s --reset encrypt\" on its host, or on a box " \
+    "set \"Who can watch\" to \"This site's screens\""
 #define YK_NOT_FOR_OTHERS "the source is encrypted, and the screen does not use yoke's own player"
-#define YK_ADMIT_OTHERS                                                                         \
-    "run \"yoke change SOURCE --plain\", or on a box change \"Who can watch\" in the source's " \
-    "form, but anyone on the network can then watch"
+#define YK_ADMIT_OTHERS                                                                          \
+    "run \"yoke change %s --plain\" on its host, or on a box set \"Who can watch\" to \"Anyone " \
+    "on the network\"; anyone on the network can then watch"
 /* Ends a refusal of media that have no room for the seal. */
 #define YK_OR_OMIT_SEAL ", or set \"encrypt\": false in driver, which lets anyone watch"
 

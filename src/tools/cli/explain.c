@@ -412,9 +412,10 @@ static void explain_cannot_decode(const struct yk_request *operation, const char
     struct yk_misfit misfit =
         yk_decoding_refusal(screen, yk_peers_find(peers, &operation->producer.id));
 
-    yk_print_error("%s: %s; its pairing is unchanged, %s", consumer,
+    yk_print_error("%s: %s; its pairing is unchanged; %s", consumer,
                    misfit.cause != NULL ? misfit.cause : "cannot decode this source",
-                   misfit.remedy != NULL ? misfit.remedy : "choose another source (see yoke list)");
+                   misfit.remedy[0] != '\0' ? misfit.remedy
+                                            : "choose another source (see yoke list)");
 }
 
 static void explain_wall(const struct yk_request *operation, struct yk_context *context,

@@ -14,6 +14,7 @@
 #include "cli/transmit.h"
 #include "cli/writer.h"
 #include "command/print.h"
+#include "diagnosis/decoding.h"
 #include "diagnosis/location.h"
 
 /* One consumer. */
@@ -201,12 +202,20 @@ static int status_of(const struct target *target)
     return target->is_over && !target->is_double ? exit_status(&target->operation) : YK_EXIT_OK;
 }
 
+static const char *misfit_of(const struct yk_peers *peers, const struct yk_request *operation)
+{
+    return yk_decoding_refusal(yk_peers_find(peers, &operation->consumer.id),
+                               yk_peers_find(peers, &operation->producer.id))
+        .cause;
+}
+
 /* True when one explanation is enough for both. */
 static bool are_alike(const struct run *run, const struct yk_request *a, const struct yk_request *b)
 {
     const struct yk_peers *peers = &run->context->observer->site.peers;
 
     return a->outcome == b->outcome && a->outcome != YK_OUTCOME_WALL_UNSUPPORTED &&
+           (a->outcome != YK_OUTCOME_CANNOT_DECODE || misfit_of(peers, a) == misfit_of(peers, b)) &&
            a->reason == b->reason && a->version_guessed == b->version_guessed &&
            yk_peers_is_live(peers, &a->consumer.id) == yk_peers_is_live(peers, &b->consumer.id);
 }

@@ -144,7 +144,7 @@ static bool all_can_show(const struct run *run, const struct yk_peer *source)
 
             yk_print_error("fallback=%s: %s cannot show it: %s; %s", source->entry.id.text,
                            screen->entry.id.text, misfit.cause,
-                           misfit.remedy != NULL ? misfit.remedy : "choose another source");
+                           misfit.remedy[0] != '\0' ? misfit.remedy : "choose another source");
             return false;
         }
         if (!yk_can_reach(source, screen)) {

@@ -492,6 +492,11 @@ static bool check_changes(const char *id, unsigned nodes, const struct yk_option
                              (int)name.size, (const char *)name.data, id);
         }
     }
+    if (options->plain && yk_option_is_reset(options, "--encrypt")) {
+        return yk_refuse(
+            why, YK_EXIT_USAGE,
+            "--plain cannot be combined with --reset encrypt, which encrypts; omit one");
+    }
     if (option != NULL && yk_option_is_reset(options, option)) {
         return yk_refuse(why, YK_EXIT_USAGE, "%s: is also listed in --reset; omit one", option);
     }

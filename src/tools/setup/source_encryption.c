@@ -24,15 +24,20 @@ bool yk_source_set_encryption(struct yk_draft *draft, const struct yk_options *o
 void yk_source_warn_encrypted(const struct yk_draft *draft, const struct yk_options *options,
                               bool has_key)
 {
-    bool was_plain =
-        draft->before != NULL &&
-        yk_encryption_of(json_object_get(draft->before, "driver")) == YK_ENCRYPTION_NONE;
+    enum yk_encryption after = yk_encryption_of(draft->driver);
+    enum yk_encryption before =
+        draft->before != NULL ? yk_encryption_of(json_object_get(draft->before, "driver")) : after;
 
-    if (yk_encryption_applies(yk_encryption_of(draft->driver), has_key) &&
-        (was_plain || options->stream != NULL)) {
+    if (yk_encryption_applies(after, has_key) &&
+        (before == YK_ENCRYPTION_NONE || options->stream != NULL)) {
         yk_print_error("warning: the source is encrypted, so VLC, TVs and other players than "
                        "yoke's cannot show it; if they must, run \"yoke change %s --plain\", but "
                        "anyone on the network can then watch",
+                       draft->id);
+    }
+    if (after == YK_ENCRYPTION_PLAYERS && before != after) {
+        yk_print_error("warning: browser screens lose the source; to keep them, run \"yoke change "
+                       "%s --reset encrypt\"",
                        draft->id);
     }
 }

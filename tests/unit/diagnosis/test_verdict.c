@@ -300,8 +300,8 @@ START_TEST(only_formats_that_are_known_to_differ_are_refused)
         cli_hear(&rig, cli_producer("sky", "", YK_KIND_HDMI, cases[i].media));
         formats = yk_formats_of(peer_of("sky"));
         ck_assert(yk_formats_fit(YK_FORMAT_CHANNEL, formats) == cases[i].by_receiver);
-        ck_assert((yk_decoding_misfit((struct yk_decoding_end){YK_FORMAT_STREAM, &none},
-                                      (struct yk_decoding_end){formats, &none})
+        ck_assert((yk_decoding_misfit((struct yk_decoding_end){YK_FORMAT_STREAM, &none, "tv"},
+                                      (struct yk_decoding_end){formats, &none, "sky"})
                        .cause == NULL) == cases[i].by_player);
         ck_assert(yk_can_decode(peer_of("tv"), peer_of("sky")));
     }

@@ -1,13 +1,15 @@
 /* Appliances in control: what they can decode, when they are unplugged, their replacement, and
  * the call that an import makes. */
 #include "control/core/matrix.h"
-#include "media/encryption.h"
 #include "unit/control_trace.h"
 
 #define CHANNEL(number) "{\"channel\":" #number ",\"group\":\"239.92.0." #number "\"}"
 #define RESULTS(call, member, wanted) \
     ck_assert_str_eq(trace_members(trace_get(call, "results"), member), wanted)
-#define NEEDS_PLAYER YK_NOT_FOR_OTHERS "; " YK_ADMIT_OTHERS
+#define NEEDS_PLAYER                                                                             \
+    "the source is encrypted, and the screen does not use yoke's own player; run \"yoke change " \
+    "pc --plain\" on its host, or on a box set \"Who can watch\" to \"Anyone on the network\"; " \
+    "anyone on the network can then watch"
 #define DEVICES(items) "root PUT /devices {'devices':[" items "]}"
 #define SCREEN(id, more) "{'id':'" id "','role':'screen'," more "}"
 

@@ -248,7 +248,7 @@ static struct yk_objection refusal(const char *reason, json_t *text)
 
 static struct yk_decoding_end decoding_of(const struct yk_device *device)
 {
-    return (struct yk_decoding_end){device->formats, &device->traits.system};
+    return (struct yk_decoding_end){device->formats, &device->traits.system, yk_device_id(device)};
 }
 
 struct yk_objection yk_source_objection(const struct yk_rights *rights,
@@ -281,7 +281,7 @@ struct yk_objection yk_source_objection(const struct yk_rights *rights,
         return refusal(YK_OTHER_NETWORK, unreached);
     }
     misfit = yk_decoding_misfit(decoding_of(screen), decoding_of(source));
-    if (misfit.remedy != NULL) {
+    if (misfit.remedy[0] != '\0') {
         return refusal(YK_CANNOT_DECODE,
                        json_sprintf("cannot show %s: %s; %s", yk_device_name(source), misfit.cause,
                                     misfit.remedy));
