@@ -50,11 +50,23 @@ static void take_closed(void *host)
     rig->closed = true;
 }
 
+static struct yk_driver_credentials open_site(void *host)
+{
+    static const struct yk_auth no_key;
+
+    (void)host;
+    return (struct yk_driver_credentials){&no_key, ""};
+}
+
 void rig_open(struct driver_rig *rig, const struct yk_driver_ops *ops, const char *config,
               const struct yk_driver_facts *site)
 {
-    struct yk_driver_env env = {
-        .site = *site, .loop = &rig->loop, .host = rig, .report = next_report_of, .log = take_log};
+    struct yk_driver_env env = {.site = *site,
+                                .loop = &rig->loop,
+                                .host = rig,
+                                .report = next_report_of,
+                                .credentials = open_site,
+                                .log = take_log};
     struct yk_refusal why = {.text = ""};
     json_t *parsed = json_loads(config, 0, NULL);
 

@@ -4,10 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "config/folder.h"
 #include "core/wire/json.h"
 
-#define SEE_LOG "see the log of " YK_APPLIANCE_UNIT " on its host"
+#define SEE_LOG "see the log of yoke-appliances.service on its host"
 
 static void run_by(struct yk_switcher *switcher, yk_time time)
 {

@@ -298,6 +298,7 @@ void yk_presentations_receive(struct yk_control *control, const struct yk_laptop
 {
     if (report->kind == YK_LAPTOP_CONNECTED) {
         yk_laptop_add(control, &report->source);
+        yk_device_heard_change(control, &report->source);
         return;
     }
 

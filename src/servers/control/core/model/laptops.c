@@ -28,7 +28,6 @@ void yk_laptop_add(struct yk_control *control, const struct yk_id *source)
     assert(yk_laptop_find(control, source) == NULL);
     *laptop = (struct yk_laptop){.next = control->laptops, .source = *source};
     control->laptops = laptop;
-    yk_device_heard_change(control, source);
 }
 
 void yk_laptop_remove(struct yk_control *control, struct yk_laptop *laptop)
