@@ -9,8 +9,6 @@ from file_source import ffmpeg
 from lab import wait_for
 from patio import in_browsers, seal_of
 
-in_chromium = in_browsers(viewer.Chromium)
-
 
 def set_keys(node, keys):
     def reloads():
@@ -56,14 +54,14 @@ def expect_restart_and_rotation(patio, tablet, source):
     case.equal(tablet.wait_colour("yellow") - {"blue"}, {"yellow"}, "colours after the rotation")
 
 
-@in_chromium
+@in_browsers(viewer.Chromium)
 def a_source_plays_after_a_restart_and_a_key_rotation(patio, tablet):
     source = patio.image("red")
     patio.switch("red")
     expect_restart_and_rotation(patio, tablet, source)
 
 
-@in_chromium
+@in_browsers(viewer.Chromium)
 def a_fallback_plays_after_a_restart_and_a_key_rotation(patio, tablet):
     source = patio.image("red")
     patio.announce("silent")
@@ -73,7 +71,7 @@ def a_fallback_plays_after_a_restart_and_a_key_rotation(patio, tablet):
     case.equal(patio.screen.status()["self"].get("showing"), "red", "the fallback")
 
 
-@in_chromium
+@in_browsers(viewer.Chromium)
 def plain_and_encrypted_sources_alternate(patio, tablet):
     case.equal(seal_of(patio.film("red", encrypt=False)), None, "the seal of a plain source")
     patio.film("blue")
