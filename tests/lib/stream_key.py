@@ -16,13 +16,15 @@ CONTEXT = ctypes.c_void_p(libcrypto.EVP_CIPHER_CTX_new())
 
 
 class StreamKey:
-    """It is valid until the source's agent restarts, or gets another site key."""
+    """It is valid until the source's agent restarts, or gets another site key. A plain stream passes as it is."""
 
     def __init__(self, source: agent.Agent) -> None:
-        media = source.wait_status("a seal", lambda status: "seal" in (status["self"]["media"] or {}))["self"]["media"]
-        self._key = hmac.digest(agent.KEY, f"yoke video 1 {media['seal']}\x01".encode(), "sha256")
+        seal = source.wait_status("its media", lambda status: status["self"]["media"])["self"]["media"].get("seal")
+        self._key = hmac.digest(agent.KEY, f"yoke video 1 {seal}\x01".encode(), "sha256") if seal else None
 
     def decrypt(self, datagram: bytes) -> bytes:
+        if self._key is None:
+            return datagram
         counter, body, tag = datagram[:COUNTER_SIZE], datagram[COUNTER_SIZE:-TAG_SIZE], datagram[-TAG_SIZE:]
         plain, size = ctypes.create_string_buffer(len(body)), ctypes.byref(ctypes.c_int())
         case.true(
