@@ -30,11 +30,6 @@ enum yk_cause yk_cause_parse(const char *name)
     return YK_CAUSE_NONE;
 }
 
-const char *yk_cause_ended(enum yk_cause cause)
-{
-    return endings[cause];
-}
-
 bool yk_cause_isolates_host(enum yk_cause cause)
 {
     return cause == YK_CAUSE_NETWORK || cause == YK_CAUSE_LOOPBACK || cause == YK_CAUSE_RECEIVING ||

@@ -93,9 +93,9 @@ struct yk_findings {
 /* Fills the list. What should be repaired first comes first. */
 void yk_diagnose(struct yk_findings *findings, const struct yk_evidence *evidence);
 
-/* Reports each cause that began or ended since the last call. `text` is the finding's text, or
- * yk_cause_ended. `reported` keeps what was reported; it must be 0 before the first call. If
- * several findings have the same cause, only the first is reported. The causes for receiving no
+/* Reports each cause that began or ended since the last call. `text` is the finding's text, or the
+ * ending from causes.def. `reported` keeps what was reported; it must be 0 before the first call.
+ * If several findings have the same cause, only the first is reported. The causes for receiving no
  * node end only when a node is received, not when another such cause replaces them. */
 void yk_findings_follow(uint32_t *reported, const struct yk_findings *findings, void *owner,
                         void (*report_change)(void *owner, enum yk_cause cause, bool has_begun,
@@ -105,8 +105,6 @@ void yk_findings_follow(uint32_t *reported, const struct yk_findings *findings, 
  * the name is not known. */
 const char *yk_cause_name(enum yk_cause cause);
 enum yk_cause yk_cause_parse(const char *name);
-/* The text to log when a cause has ended. */
-const char *yk_cause_ended(enum yk_cause cause);
 /* True for causes on this host that cut it off from all other nodes, in either direction. */
 bool yk_cause_isolates_host(enum yk_cause cause);
 /* True for causes that can prevent this host from receiving some or all nodes. */

@@ -1,6 +1,5 @@
 /* Reads address, port and interface of the control group, for agents and tools. */
 #include <arpa/inet.h>
-#include <inttypes.h>
 #include <limits.h>
 #include <net/if.h>
 #include <stdio.h>
@@ -22,18 +21,6 @@ bool yk_network_set_group(struct yk_network *network, const char *text, const ch
                          json_path, text);
     }
     memcpy(network->group, &address, sizeof network->group);
-    return true;
-}
-
-bool yk_network_set_port(struct yk_network *network, int64_t port, const char *json_path,
-                         struct yk_refusal *why)
-{
-    if (port < 1 || port > 65535) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "%s: %" PRId64 " is not a port; use one from 1 to 65535, such as 9753",
-                         json_path, port);
-    }
-    network->port = (uint16_t)port;
     return true;
 }
 

@@ -17,12 +17,10 @@ struct yk_network {
         .group = {239, 121, 111, 107}, .port = 9753, .interface = "0.0.0.0" \
     }
 
-/* Each checks one value and stores it. On a refusal `json_path` names the value ("network.port",
- * "--port"). */
+/* Each checks one value and stores it. On a refusal `json_path` names the value ("network.group",
+ * "--group"). */
 bool yk_network_set_group(struct yk_network *network, const char *text, const char *json_path,
                           struct yk_refusal *why);
-bool yk_network_set_port(struct yk_network *network, int64_t port, const char *json_path,
-                         struct yk_refusal *why);
 bool yk_network_set_interface(struct yk_network *network, const char *text, const char *json_path,
                               struct yk_refusal *why);
 

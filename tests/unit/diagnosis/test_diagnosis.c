@@ -339,7 +339,6 @@ START_TEST(causes_are_known_by_their_names)
 {
     for (int cause = YK_CAUSE_NONE + 1; cause < YK_CAUSE_END; cause++) {
         ck_assert_int_eq(yk_cause_parse(yk_cause_name((enum yk_cause)cause)), cause);
-        ck_assert_str_ne(yk_cause_ended((enum yk_cause)cause), "");
     }
     ck_assert_int_eq(yk_cause_parse("of a later version"), YK_CAUSE_NONE);
 }

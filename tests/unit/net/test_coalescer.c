@@ -122,7 +122,7 @@ static void open_all(void)
     int loopback;
 
     ck_assert(yk_network_set_group(&network, "239.255.77.14", "group", &why));
-    ck_assert(yk_network_set_port(&network, 10000 + getpid() % 20000, "port", &why));
+    network.port = (uint16_t)(10000 + getpid() % 20000);
     ck_assert_msg(yk_interface_find("127.0.0.1", &loopback, &address, &why), "%s", why.text);
     ck_assert_msg(yk_socket_open(&rx, &network, &why), "%s", why.text);
     ck_assert_msg(yk_socket_open(&tx, &network, &why), "%s", why.text);

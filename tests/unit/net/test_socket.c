@@ -27,7 +27,7 @@ static void set_network(void)
 {
     network = YK_NETWORK_DEFAULT;
     ck_assert(yk_network_set_group(&network, GROUP, "group", &why));
-    ck_assert(yk_network_set_port(&network, 10000 + getpid() % 20000, "port", &why));
+    network.port = (uint16_t)(10000 + getpid() % 20000);
     ck_assert_msg(yk_interface_find("127.0.0.1", &loopback, &address, &why), "%s", why.text);
 }
 
