@@ -59,7 +59,6 @@ static struct yk_peer_text self_as_peer(struct yk_peer *peer, const struct yk_no
         .role = self->role,
         .kind = self->kind,
         .state = view->state,
-        .has_faults = true,
         .faults = view->faults,
         .traits = *view->traits,
         .presence = is_silent(facts) ? YK_PRESENCE_LOST : YK_PRESENCE_LIVE,

@@ -15,7 +15,7 @@ def test_it_shows_82_nodes_by_their_names_to_those_with_all_rooms(lab):
         anna.tab("monitoring")
         venue.control.switch(["*"], "satellite-3")
         venue.crowd.fail("bar-tv-7", "error", "no display")
-        venue.crowd.fail("bar-tv-15", "pending", "no datagram of the stream has come yet")
+        venue.crowd.fail("bar-tv-15", "pending", "no datagram of the stream has come yet", ["no-stream"])
         anna.wait_text(card("restaurant-tv-10"), "Restaurant TV 10 Showing Stage camera")
         anna.wait_text("#monitor-attention", "Bar TV 7 Failed: no display")
         anna.wait_text("#monitor-switches", "\u2192 Stage camera Switched")

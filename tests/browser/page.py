@@ -53,7 +53,7 @@ def test_a_screen_that_still_connects_is_neither_confirmed_nor_an_alarm(lab):
         seen.wait_text("#monitor-switches", "nobody \u2192 Satellite 1 No response")
         crowd.refusals["tv-1"] = "kind-mismatch"
         seen.wait("a refusal", lambda: switch("tv-1", "kvm") and "Rejected (video and USB cannot be mixed)" in seen.text("#monitor-switches"))
-        crowd.fail("tv-1", "active", "18 % of its packets are lost")
+        crowd.fail("tv-1", "active", "18 % of its packets are lost", ["packet-loss"])
         seen.wait_text(card("tv-1"), "Packet loss Set to Satellite 1")
 
 

@@ -23,7 +23,6 @@ OBSERVED = (
     "source-offline",
     "source-failed",
     "source-silent",
-    "port-outdated",
     "usb-in-use",
 )
 REPORTED = list({label: code for code, label in FAULT_LABELS.items() if code not in OBSERVED}.values())

@@ -43,28 +43,21 @@ def test_a_command_and_a_panel_move_a_source(lab):
     true("gives keys to 2 USB ports" in done.err, repr(done))
 
 
-def test_why_and_list_name_the_holder_and_advise_an_upgrade(lab):
+def test_why_and_list_name_the_holder(lab):
     desk, crowd = case.decoder(lab, "tv"), Crowd(lab.host("rack"))
-    for source, transport in (("keys", "port"), ("safe", "tls_port")):
-        crowd.add(source, "producer", source, "usb")
-        crowd.update(source, media={"busids": ["1-1"], "host": "10.0.0.9", transport: 3240})
-    for port, source in (("holder", "keys"), ("second", "keys"), ("older", "safe")):
+    crowd.add("keys", "producer", "keys", "usb")
+    crowd.update("keys", media={"busids": ["1-1"], "host": "10.0.0.9", "port": 3240})
+    for port in ("holder", "second"):
         crowd.add(port, "consumer", port, "usb")
-        crowd.update(port, state="active", pairing={"producer": source, "version": [1, "cli"]})
+        crowd.update(port, state="active", pairing={"producer": "keys", "version": [1, "cli"]})
     crowd.fail("second", "pending", "1-1: device busy", ["usb-failed"])
-    crowd.fail("older", "error", "media.port: missing; add the TCP port of usbipd", ["bad-media"])
-    advice = {
-        "second": ("in use at holder", "yoke switch"),
-        "older": ("needs yoke 0.3.0 or later", "upgrade yoke on the port's host"),
-    }
     wait_for(
-        "the faults are listed",
-        lambda: all(cause in desk.yoke("list").out for cause, _ in advice.values()),
+        "the fault is listed",
+        lambda: "in use at holder" in desk.yoke("list").out,
         explain=lambda: repr(desk.yoke("list")),
     )
-    for port, texts in advice.items():
-        done = exits(desk.yoke("why", port), 1, f"why {port}")
-        equal([done.out.count(text) for text in texts], [1, 1], done.out)
+    done = exits(desk.yoke("why", "second"), 1, "why second")
+    equal([done.out.count(text) for text in ("in use at holder", "yoke switch")], [1, 1], done.out)
 
 
 def test_linked_devices_follow_a_desk(lab):

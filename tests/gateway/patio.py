@@ -14,7 +14,8 @@ from screen import PORT, Source, make_displays_private, make_picture
 from transport import Sender
 
 BAR = (0.5, 0.8)  # white in every other frame of make_picture
-CLOSED, HIDDEN, STALLED, SLOW = ({f"browser-{state}", "no-tv"} for state in ("closed", "hidden", "stalled", "slow"))
+CLOSED, HIDDEN, STALLED, SLOW = ({f"browser-{state}"} for state in ("closed", "hidden", "stalled", "slow"))
+CAUTIONS = CLOSED | HIDDEN | STALLED | SLOW
 MUTED = {"browser-sound-blocked"}
 
 

@@ -5,7 +5,7 @@ import time
 
 import case
 import viewer
-from patio import MUTED, Patio, in_all_browsers, in_both_browsers, is_audible, video, wait_moving
+from patio import CAUTIONS, MUTED, Patio, in_all_browsers, in_both_browsers, is_audible, video, wait_moving
 from reader import Reader
 
 PRESS_LASTS_S = 6  # for 5 s, a browser still treats scripts as part of the press
@@ -52,7 +52,7 @@ def the_fallback_comes_and_goes(patio, tablet):
     patio.watch(tablet, "red")
     red.kill()
     case.equal(tablet.wait_colour("blue"), {"red", "blue"}, "colours until the fallback")
-    patio.wait("the fallback", lambda body: body.get("showing") == "blue" and "no-tv" not in patio.codes(body))
+    patio.wait("the fallback", lambda body: body.get("showing") == "blue" and not patio.codes(body) & CAUTIONS)
     red.start()
     case.equal(patio.wait_playing(tablet, "red"), {"red", "blue"}, "colours until the return")
 

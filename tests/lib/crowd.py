@@ -52,7 +52,7 @@ class Crowd:
                 self._due[node_id] = 0
 
     def fail(self, node_id, state, detail, codes=None):
-        """From now on its driver is in this state, and says that. Without `codes` it is an agent that predates them."""
+        """From now on its driver is in this state, and says that. Without `codes` it announces no faults."""
         with self._lock:
             self.faults[node_id] = {"state": state, "driver_status": {"detail": detail}} | ({} if codes is None else {"faults": codes})
             self._due[node_id] = 0

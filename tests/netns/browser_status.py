@@ -33,9 +33,9 @@ def test_it_is_healthy_only_while_a_browser_shows_it(lab):
     says(source, "why patio", "warning: Browser closed [browser-closed]", "--renew-link")
     for state in ("hidden", "stalled"):
         gateway.viewer = {"viewer": state}
-        equal(wait_faults(screen, "no-tv", f"browser-{state}")["verdict"], None, f"the verdict while {state}")
+        equal(wait_faults(screen, f"browser-{state}")["verdict"], None, f"the verdict while {state}")
     gateway.viewer = {"viewer": "stalled", "slow": 1}
-    equal(wait_faults(screen, "no-tv", "browser-slow")["verdict"], None, "the verdict while slow")
+    equal(wait_faults(screen, "browser-slow")["verdict"], None, "the verdict while slow")
     says(source, "why patio", "Picture stutters", "Wi-Fi", "smaller picture size")
     gateway.viewer = {"viewer": "visible", "sound_blocked": 1}
     equal(wait_faults(screen, "browser-sound-blocked")["verdict"], None, "the verdict without sound")
@@ -48,7 +48,7 @@ def test_it_is_healthy_only_while_a_browser_shows_it(lab):
     gateway.viewer = {"viewer": "visible"}
     equal(wait_faults(screen)["state"], "active", "the state")
     gateway.viewer, gateway.facts = {"viewer": "absent"}, {"silent_ms": 9000, "still_ms": 9000}
-    wait_faults(screen, "no-stream", "no-tv", "browser-closed")
+    wait_faults(screen, "no-stream", "browser-closed")
 
 
 def test_the_fallback_replaces_unplayable_video_without_a_browser(lab):

@@ -31,7 +31,7 @@ struct yk_peer {
     uint32_t live_newer, live_older;
     enum yk_presence presence;
     bool has_clock; /* `clock_ahead_ms` is set */
-    bool has_err, has_evidence, has_media, has_faults;
+    bool has_err, has_evidence, has_media;
     bool is_confined;  /* see struct yk_place; kept while it announces no media */
     bool is_counted;   /* in yk_peers.census */
     bool is_asked_on;  /* a newer power=on was heard since its last announcement */

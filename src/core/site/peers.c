@@ -272,7 +272,6 @@ void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const
     peer->role = ann->role;
     peer->kind = ann->kind;
     peer->state = ann->state;
-    peer->has_faults = ann->has_faults;
     peer->faults = ann->faults;
     peer->pairing = ann->pairing;
     if (!yk_id_equal(&peer->traits.showing, &ann->traits.showing)) {
@@ -379,7 +378,6 @@ const struct yk_peer *yk_peers_silence(struct yk_peers *peers, const struct yk_i
     } else if (peer->presence == YK_PRESENCE_LIVE || yk_peer_is_silenced(peer)) {
         return NULL;
     }
-    peer->has_faults = true;
     yk_faults_add(&peer->faults, YK_FAULT_STATE_NOT_SAVED);
     set_presence(peers, peer, YK_PRESENCE_LOST);
     return peer;

@@ -81,8 +81,6 @@ static bool explain_stream(const struct yk_igmp_screen *screen, yk_faults *fault
     return true;
 }
 
-/* COMPATIBILITY: control servers up to 9424c83 match "of its packets are lost" here, and the
- * prefixes "no player at " and "screen: " below. */
 static yk_faults describe_picture(const struct yk_igmp_screen *screen, char text[YK_REFUSAL_MAX])
 {
     const struct yk_screen_facts *facts = &screen->facts;
@@ -256,8 +254,6 @@ void yk_igmp_screen_describe_tv(const struct yk_igmp_screen *screen, struct yk_d
 void yk_igmp_screen_describe_browser(const struct yk_igmp_screen *screen,
                                      struct yk_driver_traits *out)
 {
-    enum yk_fault caution = yk_igmp_viewer_caution(&screen->viewer);
-
     out->traits.decodes |= YK_FORMAT_BROWSER;
     out->traits.can |= YK_SETTING_BIT(YK_SETTING_MESSAGE);
     /* Also without a source, because the link does not open. */
@@ -266,11 +262,7 @@ void yk_igmp_screen_describe_browser(const struct yk_igmp_screen *screen,
                                                                : YK_FAULT_GATEWAY_FAILED);
         return;
     }
-    yk_faults_add(&out->faults, caution);
-    /* COMPATIBILITY: 0.4.0 shows a screen with an unknown warning as playing, but not with this. */
-    if (caution != YK_FAULT_NONE && screen->source.socket >= 0 && !screen->output.output.is_blank) {
-        yk_faults_add(&out->faults, YK_FAULT_NO_TV);
-    }
+    yk_faults_add(&out->faults, yk_igmp_viewer_caution(&screen->viewer));
 }
 
 struct yk_igmp_progress yk_igmp_screen_progress(const struct yk_igmp_screen *screen)

@@ -40,7 +40,7 @@ static bool is_watched(const struct yk_peers *peers, const struct yk_peer *sourc
     return false;
 }
 
-/* A browser screen announces no-tv only for older releases. */
+/* COMPATIBILITY: browser screens of 0.9.0 add no-tv to each of their cautions. */
 static bool is_relevant(const struct yk_peer *peer, enum yk_fault warning)
 {
     return warning == YK_FAULT_NO_TV ? !yk_is_browser(peer)

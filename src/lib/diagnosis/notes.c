@@ -46,25 +46,6 @@ static void add_power(struct yk_notes *notes, const struct yk_peer *screen, enum
     }
 }
 
-/* A receiver offers these settings until its device has refused them. Agents of release 0.2.0
- * announce no warning for that. */
-static void add_refusals(struct yk_notes *notes, const struct yk_peer *screen)
-{
-    const struct yk_traits *traits = &screen->traits;
-
-    if (traits->device[0] == '\0' || traits->decodes != YK_FORMAT_CHANNEL) {
-        return;
-    }
-    if (!yk_setting_in(traits->can, YK_SETTING_POWER) &&
-        !yk_faults_has(screen->faults, YK_FAULT_POWER_UNSUPPORTED)) {
-        add(notes, PROBLEM, "display", "%s", yk_fault_info(YK_FAULT_POWER_UNSUPPORTED)->detail);
-    }
-    if (!yk_setting_in(traits->can, YK_SETTING_ROTATE) &&
-        !yk_faults_has(screen->faults, YK_FAULT_ROTATE_UNSUPPORTED)) {
-        add(notes, PROBLEM, "display", "%s", yk_fault_info(YK_FAULT_ROTATE_UNSUPPORTED)->detail);
-    }
-}
-
 static bool is_of_playback(enum yk_fault fault)
 {
     for (enum yk_playback_feature feature = 0; feature < YK_PLAYBACK_FEATURE_END; feature++) {
@@ -182,7 +163,6 @@ void yk_notes_of(struct yk_notes *notes, const struct yk_peers *peers, const str
     if (peer->kind == YK_KIND_USB && verdict->fault == YK_FAULT_NONE) {
         add_usb(notes, peers, peer);
     }
-    add_refusals(notes, peer);
     add_warnings(notes, peer, condition->warnings);
 }
 

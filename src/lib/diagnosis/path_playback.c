@@ -13,8 +13,7 @@ static bool check_driver(struct yk_walk *walk)
     char journal[YK_CHECK_NEXT_MAX / 2];
     const struct yk_path_facts *facts = walk->facts;
     const struct yk_node_verdict *verdict = &walk->checks->verdict;
-    bool is_explained = verdict->fault == YK_FAULT_PORT_OUTDATED ||
-                        verdict->fault == YK_FAULT_USB_IN_USE || verdict->is_routed;
+    bool is_explained = verdict->fault == YK_FAULT_USB_IN_USE || verdict->is_routed;
     struct yk_trouble trouble = {0};
     struct yk_peer_text own;
 

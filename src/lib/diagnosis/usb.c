@@ -1,10 +1,6 @@
 #include "diagnosis/usb.h"
 
-#include <string.h>
-
 #include "base/refusal.h"
-#include "diagnosis/label.h"
-#include "diagnosis/media.h"
 
 enum hold { HOLD_NONE, HOLD_OFFLINE, HOLD_POSSIBLE, HOLD_CONFIRMED };
 
@@ -36,18 +32,6 @@ const struct yk_peer *yk_usb_holder(const struct yk_peers *peers, const struct y
     return holder;
 }
 
-/* COMPATIBILITY: nodes announce no release. Every port up to 0.2.0 rejects encrypted media with
- * these words, and those before 0.2.0 give no fault code. */
-static bool lacks_encryption(const struct yk_peer *port, const struct yk_peer *source)
-{
-    struct yk_peer_text own = yk_peer_text(port);
-    char text[YK_FRAME_MAX];
-
-    yk_plain(text, sizeof text, own.err.size > 0 ? own.err : own.evidence);
-    return strstr(text, "media.port: missing") != NULL &&
-           yk_media_is_encrypted(yk_peer_text(source).media);
-}
-
 enum yk_fault yk_usb_fault(const struct yk_peers *peers, const struct yk_peer *port,
                            const struct yk_peer *source, enum yk_fault own)
 {
@@ -55,9 +39,6 @@ enum yk_fault yk_usb_fault(const struct yk_peers *peers, const struct yk_peer *p
 
     if (port->kind != YK_KIND_USB || port->role != YK_ROLE_CONSUMER || source == NULL) {
         return own;
-    }
-    if (port->state == YK_STATE_ERROR && lacks_encryption(port, source)) {
-        return YK_FAULT_PORT_OUTDATED;
     }
     if (own == YK_FAULT_SOURCE_NOT_READY && yk_usb_is_empty(source)) {
         return YK_FAULT_NONE;

@@ -12,40 +12,6 @@
 /* No source causes these, and no other source would give such a screen a picture. */
 #define BROKEN_SCREEN (YK_IS_NO_PLAYER | YK_IS_OF_DEVICE)
 
-/* COMPATIBILITY: agents up to 9424c83 announce no codes. Only this function and usb.c derive
- * a fault from a node's sentences. These are that release's: never update or extend them. */
-static yk_faults faults_of_9424c83(const struct yk_peer *peer)
-{
-    static const struct {
-        const char *words;
-        bool is_prefix;
-        enum yk_fault fault;
-    } sentences[] = {
-        {"no player at ", true, YK_FAULT_PLAYER_MISSING},
-        {"screen: ", true, YK_FAULT_PLAYER_FAILED},
-        {"nothing of the stream", true, YK_FAULT_NO_STREAM},
-        {"no datagram of the stream", true, YK_FAULT_NO_STREAM},
-        {"the picture stands still", false, YK_FAULT_PICTURE_FROZEN},
-        {"of its packets are lost", false, YK_FAULT_PACKET_LOSS},
-        {" sends to the same group", false, YK_FAULT_SHARED_GROUP},
-        {"two encoders send to this group", true, YK_FAULT_SHARED_GROUP},
-        {" sends nothing; ", false, YK_FAULT_ENCODER_SILENT},
-    };
-    struct yk_peer_text own = yk_peer_text(peer);
-    char text[YK_FRAME_MAX];
-    yk_faults faults = YK_NO_FAULTS;
-
-    yk_plain(text, sizeof text, own.err.size > 0 ? own.err : own.evidence);
-    for (size_t i = 0; i < sizeof sentences / sizeof *sentences; i++) {
-        const char *found = strstr(text, sentences[i].words);
-
-        if (sentences[i].is_prefix ? found == text : found != NULL) {
-            yk_faults_add(&faults, sentences[i].fault);
-        }
-    }
-    return faults;
-}
-
 /* The first fault that is more than a warning. */
 static enum yk_fault worst(yk_faults faults)
 {
@@ -72,8 +38,7 @@ static enum yk_fault fault_of_state(const struct yk_peer *peer)
 
 yk_faults yk_faults_of(const struct yk_peer *peer)
 {
-    yk_faults faults =
-        peer->has_faults ? peer->faults : yk_faults_merge(peer->faults, faults_of_9424c83(peer));
+    yk_faults faults = peer->faults;
     enum yk_fault fault = worst(faults);
 
     if (fault == YK_FAULT_NONE ||

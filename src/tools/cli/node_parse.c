@@ -169,9 +169,7 @@ bool yk_node_parse(struct yk_node_parsed *node, const json_t *object)
     node->age = age_ms > 0 ? yk_time_of_ms((uint64_t)age_ms) : 0;
     node->is_not_off =
         json_object_get(object, "off") != NULL && member_text(object, "off").size == 0;
-    /* Agents of 0.1.0 do not say it. */
-    node->is_gone = json_is_true(json_object_get(object, "gone")) ||
-                    (!node->live && node->age < YK_PEER_TIMEOUT);
+    node->is_gone = json_is_true(json_object_get(object, "gone"));
     if (node->frame.as.ann.role == YK_ROLE_PRODUCER) {
         node->media = parse_media(object);
         node->frame.as.ann.media =

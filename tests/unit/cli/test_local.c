@@ -154,7 +154,7 @@ END_TEST
 START_TEST(who_fell_silent_or_said_goodbye_is_not_live)
 {
     learn_from(HEAD "\"key\":null,\"up_ms\":9000," SELF ",\"nodes\":[" NODE(
-        "enc-1", "1500", "false") "," NODE("enc-2", "60000", "false") "]}");
+        "enc-1", "1500", "false,\"gone\":true") "," NODE("enc-2", "60000", "false") "]}");
     ck_assert_int_eq(peer("enc-1")->presence, YK_PRESENCE_GONE);
     ck_assert_int_eq(peer("enc-2")->presence, YK_PRESENCE_LOST);
 }

@@ -394,7 +394,6 @@ START_TEST(a_fault_of_the_source_suggests_its_remedy)
     ck_assert(!check());
     ck_assert_str_eq(last()->text, "pending: it has not confirmed playback yet");
     ck_assert_ptr_nonnull(strstr(last()->next, "journalctl"));
-    self.has_faults = true;
     self.faults = YK_FAULTS(YK_FAULT_PICTURE_FROZEN);
     ck_assert(!check());
     ck_assert_str_eq(last()->next, yk_fault_info(YK_FAULT_PICTURE_FROZEN)->remedy);

@@ -11,21 +11,12 @@
 
 static struct cli_rig rig;
 
-/* Sentences of 9424c83, and the verdict on an agent of that release. */
-static const struct {
-    const char *text;
-    enum yk_state state;
-    enum yk_fault fault;
-} sentences[] = {
-    {"picture seen", YK_STATE_ACTIVE, YK_FAULT_NONE},
-    {"picture seen, up to 5 % of its packets are lost", YK_STATE_ACTIVE, YK_FAULT_PACKET_LOSS},
-    {"picture seen, 10.0.0.9 sends to the same group", YK_STATE_ACTIVE, YK_FAULT_SHARED_GROUP},
-    {"screen: no display", YK_STATE_PENDING, YK_FAULT_PLAYER_FAILED},
-    {"no player at /run/x (Connection refused)", YK_STATE_PENDING, YK_FAULT_PLAYER_MISSING},
-    {"no datagram of the stream has come yet", YK_STATE_PENDING, YK_FAULT_NO_STREAM},
-    {"nothing of the stream comes in", YK_STATE_PENDING, YK_FAULT_NO_STREAM},
-    {"big-screen: asked for channel 7", YK_STATE_PENDING, YK_FAULT_NO_PICTURE},
-    {"", YK_STATE_ERROR, YK_FAULT_DRIVER_FAILED},
+/* Texts that name a fault, which only a code may report. */
+static const char *const sentences[] = {
+    "picture seen, up to 5 % of its packets are lost",
+    "screen: no display",
+    "no player at /run/x (Connection refused)",
+    "",
 };
 #define SENTENCES (sizeof sentences / sizeof *sentences)
 
@@ -79,11 +70,11 @@ static void expect_any_text(struct yk_frame node, enum yk_state state, enum yk_f
     report(saying(node, state, "kein Bild"), fault);
     before = verdict("tv");
     for (size_t i = 0; i < SENTENCES; i++) {
-        report(saying(node, state, sentences[i].text), fault);
+        report(saying(node, state, sentences[i]), fault);
         after = verdict("tv");
         ck_assert_msg(after.fault == before.fault && after.impact == before.impact &&
                           after.owner == before.owner && yk_id_equal(&after.node, &before.node),
-                      "%s: %s", yk_fault_info(fault)->code, sentences[i].text);
+                      "%s: %s", yk_fault_info(fault)->code, sentences[i]);
     }
     cli_hear(&rig, node);
 }
@@ -106,12 +97,16 @@ START_TEST(rewording_a_sentence_changes_no_verdict)
 }
 END_TEST
 
-START_TEST(agents_without_codes_are_understood)
+START_TEST(a_node_without_codes_is_judged_by_its_state)
 {
     begin();
     for (size_t i = 0; i < SENTENCES; i++) {
-        cli_hear(&rig, saying(screen(), sentences[i].state, sentences[i].text));
-        ck_assert_int_eq(verdict("tv").fault, sentences[i].fault);
+        cli_hear(&rig, saying(screen(), YK_STATE_ACTIVE, sentences[i]));
+        ck_assert_int_eq(verdict("tv").fault, YK_FAULT_NONE);
+        cli_hear(&rig, saying(screen(), YK_STATE_PENDING, sentences[i]));
+        ck_assert_int_eq(verdict("tv").fault, YK_FAULT_NO_PICTURE);
+        cli_hear(&rig, saying(screen(), YK_STATE_ERROR, sentences[i]));
+        ck_assert_int_eq(verdict("tv").fault, YK_FAULT_DRIVER_FAILED);
     }
     cli_rig_fini(&rig);
 }
@@ -668,7 +663,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         rewording_a_sentence_changes_no_verdict,
-        agents_without_codes_are_understood,
+        a_node_without_codes_is_judged_by_its_state,
         a_screen_inherits_the_fault_of_its_source,
         a_host_is_down_while_all_its_nodes_are_silent,
         a_tv_that_is_off_keeps_its_fault_but_is_no_problem,

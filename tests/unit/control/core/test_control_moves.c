@@ -221,18 +221,6 @@ START_TEST(the_holder_is_named_within_the_rooms_of_the_account)
 }
 END_TEST
 
-START_TEST(an_older_port_is_told_to_upgrade_only_for_an_encrypted_source)
-{
-    open_office();
-    fail_with("patio", YK_FAULT_BAD_MEDIA, "media.port: missing; add the TCP port of usbipd");
-    ck_assert_ptr_null(strstr(view_of("root", "patio", "why"), "0.3.0"));
-    bar_node("keys")->media = "{\"busids\":[\"1-1\"],\"host\":\"10.0.0.9\",\"tls_port\":3240}";
-    bar_power("keys", true);
-    bar_pass(10 * YK_SECOND);
-    ck_assert_ptr_nonnull(strstr(view_of("root", "patio", "why"), "needs yoke 0.3.0 or later"));
-}
-END_TEST
-
 START_TEST(a_source_without_devices_is_no_fault)
 {
     open_office();
@@ -262,7 +250,6 @@ int main(void)
         the_last_of_two_quick_moves_wins,
         followers_move_and_swap_sources,
         the_holder_is_named_within_the_rooms_of_the_account,
-        an_older_port_is_told_to_upgrade_only_for_an_encrypted_source,
         a_source_without_devices_is_no_fault,
         NULL,
     };

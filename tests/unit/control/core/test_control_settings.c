@@ -468,12 +468,11 @@ START_TEST(a_name_reaches_a_node_when_it_returns_or_is_upgraded)
 }
 END_TEST
 
-START_TEST(names_of_an_older_release_wait_for_the_last_old_node)
+START_TEST(a_name_stored_without_a_stamp_yields_to_any_other)
 {
     json_t *stored;
 
     trace_open();
-    restrict_to("keys", 0);
     bar_set("tv-2", YK_SETTING_NAME, "Newer");
     bar_pass(YK_SECOND);
     stored = yk_object_in(json_object_get(bar.disk, "records"), "settings");
@@ -483,9 +482,6 @@ START_TEST(names_of_an_older_release_wait_for_the_last_old_node)
     bar_pass(60 * YK_SECOND);
     CALL("root PUT /screens/tv-1 {'name':'Kept','note':'saved with the whole form'}", "ok");
     STATE("anna", "screens", "name", "Kept Newer TV 10");
-    ck_assert_uint_eq(bar.set_events, 0);
-    restrict_to("keys", YK_SETTING_BIT(YK_SETTING_NAME));
-    bar_pass(2 * YK_PEER_TIMEOUT);
     NAMED("tv-1", "Kept");
     NAMED("tv-2", "Newer");
 }
@@ -635,7 +631,7 @@ int main(void)
         a_setting_that_agents_restore_is_not_logged_as_a_bypass,
         the_newer_name_wins_in_both_directions,
         a_name_reaches_a_node_when_it_returns_or_is_upgraded,
-        names_of_an_older_release_wait_for_the_last_old_node,
+        a_name_stored_without_a_stamp_yields_to_any_other,
         an_offline_screen_is_off_on_purpose_only_until_power_on_waits,
         a_preset_skips_what_the_screens_of_a_pattern_do_not_support,
         record_and_undo_take_the_power_that_the_tv_reports,

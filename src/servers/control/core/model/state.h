@@ -54,7 +54,6 @@ struct yk_control {
     yk_time now, started_at;
     yk_time due;      /* of the next tick */
     yk_time heard_at; /* until then, a silent node may just not have announced itself yet */
-    yk_time old_node_heard_at; /* the last announcement of a node that is too old for settings */
     struct yk_node_clocks clocks;
     uint16_t stored_network;  /* the first relayed one among the devices in the store */
     bool has_stored_networks; /* those devices are in several relayed networks */

@@ -405,9 +405,6 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
         before = device->traits;
         yk_append(name, sizeof name, "", "%s", yk_device_name(device));
     }
-    if (peer->traits.can == 0) {
-        control->old_node_heard_at = control->now;
-    }
     if (device == NULL) {
         if (yk_stays_replaced(control, peer) ||
             (device = yk_device_add(control, &peer->entry.id)) == NULL) {

@@ -66,14 +66,6 @@ void yk_name_forget(struct yk_control *control, struct yk_device *device)
     store(control, device, settings);
 }
 
-/* `yoke snoop --check` of 0.1.0 reports a `set` event as an error. An upgrade of control alone must
- * not cause one, so old names wait until no node has been heard without `can` for a while. */
-static bool may_send_legacy(const struct yk_control *control)
-{
-    return control->now >= control->heard_at + YK_PEER_TIMEOUT &&
-           control->now > control->old_node_heard_at + YK_PEER_TIMEOUT;
-}
-
 void yk_name_log(struct yk_control *control, const struct yk_device *device, json_t *who,
                  const char *earlier)
 {
@@ -100,8 +92,7 @@ void yk_name_sync(struct yk_control *control, struct yk_device *device)
     if (order < 0) {
         adopt(control, device);
     } else if (order > 0 && stored.stamps[NAME] != 0 &&
-               (newness > 0 || (newness == 0 && !yk_setting_in(state->asked, NAME))) &&
-               (stored.stamps[NAME] != LEGACY_STAMP || may_send_legacy(control))) {
+               (newness > 0 || (newness == 0 && !yk_setting_in(state->asked, NAME)))) {
         yk_settings_ask(control, device, &stored);
     }
 }
