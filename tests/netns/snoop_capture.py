@@ -2,6 +2,7 @@
 
 import gzip
 import json
+import os
 import struct
 import subprocess
 import time
@@ -9,6 +10,7 @@ import time
 import agent
 import case
 import lab as lab_module
+import manual
 import pcap
 import wire
 from case import equal, exits, true
@@ -100,6 +102,39 @@ def test_what_tcpdump_captured_is_read(lab):
         process.end()
         said = exits(read(host, key_of(lab), path, "--topology", "json"), 0, path.name).json()
         equal(said[-1]["nodes"], [], "nodes of frames that are no announcements")
+
+
+def test_the_manuals_capture_rotates_outlives_a_restart_and_loses_its_old_files(lab):
+    case.need_program("tcpdump")
+    case.need_program("systemd-tmpfiles")
+    case.need_root()
+    lab_module.need_raw_sockets()
+    host = case.decoder(lab).host
+    for private in ("/etc/tmpfiles.d", "/var/log"):
+        host.run(["mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", private])
+    (block,) = manual.blocks("docs/operate/monitoring.md", "What happened at 21:05?")
+    *setup, capture = block.replace("-G 3600", "-G 2").splitlines()
+    host.run(["sh", "-ec", "\n".join(setup)])
+
+    def files():
+        found = {path: path.read_bytes() for path in sorted((host.root / "var/log").rglob("*.pcap"))}
+        return {path: data for path, data in found.items() if b'"ann"' in data}
+
+    def run_tcpdump(name):
+        goal, process = len(files()) + 3, host.spawn(name, ["sh", "-c", f"exec {capture}"])
+        process.wait_until("three more files", lambda: len(files()) >= goal)
+        process.kill()
+        return files()
+
+    before = run_tcpdump("first")
+    after = run_tcpdump("restarted")
+    finished = list(before)[:-1]  # a restart within the last one's second is faster than any boot
+    equal([path.name for path in finished if after[path] != before[path]], [], "files that were overwritten")
+    oldest, younger, *_ = after
+    for path, hours in ((oldest, 25), (younger, 23)):
+        os.utime(path, (time.time(), time.time() - 3600 * hours))
+    host.run(["systemd-tmpfiles", "--clean", "yoke-capture.conf"])  # as systemd-tmpfiles-clean.timer does
+    equal(list(files()), list(after)[1:], "the files after the daily cleanup")
 
 
 def test_the_captures_clock_decides_who_is_lost(lab):

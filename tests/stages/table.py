@@ -211,7 +211,8 @@ STAGES = [
     check("upgrade", UPGRADE, packages="ci", goals=UPGRADE_PROGRAMS, **suite("tests/upgrade")),
     check(
         "netns",
-        f"{CODE} {RIGS} {INSTALLED} docs/man/* examples/*.json tests/netns/* tests/vectors/* tools/demo*",
+        f"{CODE} {RIGS} {INSTALLED} docs/man/* examples/*.json tests/netns/* tests/vectors/* tools/demo* "
+        "docs/operate/monitoring.md",
         packages="ci",
         goals=PROGRAMS,
         **suite("tests/netns"),
