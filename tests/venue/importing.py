@@ -126,6 +126,18 @@ def test_device_names_stay_text_and_come_back_unchanged(lab: Lab) -> None:
     equal([server.config(row["id"])["node"].get("name") for row in rows], [*names, None, None, "Café"], "names")
 
 
+def test_a_sheet_from_polish_excel_is_refused_until_it_is_saved_as_unicode(lab: Lab) -> None:
+    server, _ = small_bar(lab)
+    sheet = SMALL.replace("Bar 2", "Łódź")
+    before = server.snapshot()
+    done = server.yoke("add", "--csv", server.write_sheet(sheet.encode("cp1250")))
+    refused(done, 78, "line 5", "is not UTF-8", '"CSV UTF-8"')
+    equal((server.snapshot(), server.systemd.commands), (before, []), "the host")
+    server.add_sheet(sheet.encode("utf-8-sig"), "--no-service")
+    equal(server.config("bar-2")["node"]["name"], "Łódź", "the name")
+    true("4 unchanged" in server.add_sheet(sheet.encode("utf-16"), "--no-service").out, "the same sheet in UTF-16")
+
+
 def test_all_errors_are_reported_at_once_and_nothing_changes(lab: Lab) -> None:
     server, rack = small_bar(lab)
     rack.encoder(flexible=True)

@@ -80,7 +80,8 @@ const struct yk_verb yk_verb_add = {
              "and optionally name, role, channel, room, number, video_wall (yes or no) and\n"
              "switching (unified or flexible); \"yoke scan\" writes such a file. Importing again\n"
              "updates existing nodes in place and never removes one. After addresses have\n"
-             "changed, import a new scan.\n"
+             "changed, import a new scan. The file must be UTF-8 (in Excel: \"CSV UTF-8\"), or\n"
+             "UTF-16 with a byte order mark.\n"
              "\n"
              "A host without a site key listens for 3 s and creates a new site if it finds\n"
              "none. If a site exists, run \"yoke join\" first.\n",

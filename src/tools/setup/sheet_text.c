@@ -4,10 +4,11 @@
 #include <iconv.h>
 #include <stdio.h>
 
-#include "base/charset.h"
+#include "base/utf8.h"
 #include "setup/memory.h"
 
-#define SAVE_AS_CSV "open it in a spreadsheet program and save it as CSV"
+#define SAVE_AS_CSV \
+    "open the file in a spreadsheet program and save it as CSV in UTF-8 (in Excel: \"CSV UTF-8\")"
 #define BYTES(literal)                                  \
     {                                                   \
         (const uint8_t *)(literal), sizeof(literal) - 1 \
@@ -44,27 +45,11 @@ static const char *match(const struct signature *signature, struct yk_slice byte
     return signature->name;
 }
 
-/* Returns NULL for an encoding in which ASCII has one byte. Without a byte order mark, UTF-16 shows
- * in the zero bytes of its ASCII characters. */
-static const char *find_wide_encoding(struct yk_slice bytes)
-{
-    const char *marked = match(byte_order_marks, bytes);
-    size_t zeros[2] = {0, 0};
-
-    for (size_t i = 0; marked == NULL && i < bytes.size; i++) {
-        zeros[i % 2] += bytes.data[i] == 0;
-    }
-    if (zeros[0] + zeros[1] > bytes.size / 4) {
-        return zeros[1] > zeros[0] ? "UTF-16LE" : "UTF-16BE";
-    }
-    return marked;
-}
-
-/* `out` has YK_CHARSET_MAX(bytes.size) bytes. */
-static bool convert_wide(char *out, size_t *size, const char *encoding, struct yk_slice bytes)
+/* Converts to UTF-8 up to the first error. `out` has twice the size of `bytes`. */
+static bool convert(char *out, size_t *size, const char *encoding, struct yk_slice bytes)
 {
     iconv_t converter = iconv_open("UTF-8", encoding);
-    size_t capacity = YK_CHARSET_MAX(bytes.size) - 1, room = capacity;
+    size_t capacity = 2 * bytes.size, room = capacity;
     char *in = (char *)bytes.data; /* iconv does not write to it */
     bool is_valid;
 
@@ -75,6 +60,28 @@ static bool convert_wide(char *out, size_t *size, const char *encoding, struct y
     iconv_close(converter);
     *size = capacity - room;
     return is_valid;
+}
+
+/* Returns the size of the text before a zero byte or a code above U+10FFFF. iconv passes both. */
+static size_t measure_text(const char *text)
+{
+    size_t size = strlen(text), at = 0, step;
+    uint32_t point;
+
+    while (at < size && (step = yk_utf8_next(text + at, size - at, &point)) > 0) {
+        at += step;
+    }
+    return at;
+}
+
+static size_t line_at(const char *text, size_t offset)
+{
+    size_t line = 1;
+
+    for (size_t at = 0; at < offset; at++) {
+        line += text[at] == '\n' || (text[at] == '\r' && text[at + 1] != '\n');
+    }
+    return line;
 }
 
 /* `text` has room for one more byte. */
@@ -101,21 +108,29 @@ static void normalize_lines(char *text)
 
 char *yk_sheet_text_decode(struct yk_slice bytes, const char *file, struct yk_refusal *why)
 {
-    const char *format = match(other_formats, bytes), *encoding = find_wide_encoding(bytes);
-    char *text = yk_array_new(YK_CHARSET_MAX(bytes.size), 1);
+    const char *format = match(other_formats, bytes), *marked = match(byte_order_marks, bytes);
+    char *text = yk_array_new(bytes.size, 2);
     size_t size = 0;
+    bool is_converted = convert(text, &size, marked != NULL ? marked : "UTF-8", bytes);
+    size_t valid = measure_text(text);
 
-    if (encoding == NULL) {
-        size = yk_charset_to_utf8(text, (const char *)bytes.data, bytes.size);
-    }
     if (format != NULL) {
         yk_refuse(why, YK_EXIT_CONFIG, "%s: is %s, not CSV; " SAVE_AS_CSV, file, format);
-    } else if ((encoding != NULL && !convert_wide(text, &size, encoding, bytes)) ||
-               strlen(text) != size) {
-        yk_refuse(why, YK_EXIT_CONFIG, "%s: is damaged or not a text file; " SAVE_AS_CSV, file);
-    } else {
+    } else if (is_converted && valid == size) {
         normalize_lines(text);
         return text;
+    } else if (marked != NULL) {
+        yk_refuse(why, YK_EXIT_CONFIG,
+                  "%s: line %zu: is not valid %s, so the file is damaged; " SAVE_AS_CSV, file,
+                  line_at(text, valid), marked);
+    } else if (memchr(bytes.data, 0, bytes.size) != NULL) {
+        yk_refuse(why, YK_EXIT_CONFIG,
+                  "%s: line %zu: is not UTF-8 text; a file with a zero byte is UTF-16 without a "
+                  "byte order mark, damaged or not a text file; " SAVE_AS_CSV,
+                  file, line_at(text, valid));
+    } else {
+        yk_refuse(why, YK_EXIT_CONFIG, "%s: line %zu: the byte 0x%02X is not UTF-8; " SAVE_AS_CSV,
+                  file, line_at(text, valid), bytes.data[valid]);
     }
     free(text);
     return NULL;

@@ -6,8 +6,8 @@
 
 #define YK_SHEET_BYTES_MAX (16 * 1024 * 1024) /* a million empty rows fit */
 
-/* Returns new text whose lines all end with LF. Reads UTF-8, UTF-16, UTF-32 and Windows-1252. NULL
- * and `why`, which starts with `file`, if the bytes are not text. */
+/* Returns new text whose lines all end with LF. The bytes are UTF-8, unless a byte order mark says
+ * UTF-16 or UTF-32. NULL and `why`, which starts with `file`, if they are not such text. */
 char *yk_sheet_text_decode(struct yk_slice bytes, const char *file, struct yk_refusal *why);
 /* What messages call the file at `path`, where "-" is standard input. */
 const char *yk_sheet_name(const char *path);

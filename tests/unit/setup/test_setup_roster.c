@@ -8,6 +8,8 @@
 #define TEXT_MAX 4096
 #define CLEAN "id,name,host,role,channel,room,number\ntv,Café,10.0.5.1,screen,7,Bar,3\n"
 #define CLEAN_ROWS "tv|Café|10.0.5.1|consumer|7|Bar|3\n"
+#define POLISH "id;host;name\r\nbar;10.0.5.1;Bar\r\ntv;10.0.5.2;Łódź"
+#define POLISH_ROWS "bar|Bar|10.0.5.1||-1||0\ntv|Łódź|10.0.5.2||-1||0\n"
 
 /* Returns the refusal, or the errors, or else the rows. */
 static const char *read_bytes(struct yk_slice bytes)
@@ -39,11 +41,16 @@ static const char *read_text(const char *text)
     return read_bytes(yk_slice_of(text));
 }
 
-static void expect(const char *text, const char *part)
+static void expect_bytes(struct yk_slice bytes, const char *part)
 {
-    const char *result = read_text(text);
+    const char *result = read_bytes(bytes);
 
     ck_assert_msg(strstr(result, part) != NULL, "\"%s\" is not in: %s", part, result);
+}
+
+static void expect(const char *text, const char *part)
+{
+    expect_bytes(yk_slice_of(text), part);
 }
 
 START_TEST(files_as_people_save_them_equal_the_clean_one)
@@ -51,7 +58,7 @@ START_TEST(files_as_people_save_them_equal_the_clean_one)
     static const char *const files[] = {
         CLEAN,
         "\ufeff" CLEAN,
-        "id;name;host;role;channel;room;number\r\ntv;Caf\xe9;10.0.5.1;screen;7,0;Bar;3\r\n\x1a",
+        "id;name;host;role;channel;room;number\r\ntv;Café;10.0.5.1;screen;7,0;Bar;3\r\n\x1a",
         "id\tname\thost\tnotes\trole\tchannel\troom\tnumber\rtv\tCafé\t10.0.5."
         "1\t\tRX\t0007\tBar\t3",
         "sep=;\nid;name;host;role;channel;room;number\ntv;Café;10.0.5.1;screen;7;Bar;3\n",
@@ -71,24 +78,58 @@ START_TEST(files_as_people_save_them_equal_the_clean_one)
 }
 END_TEST
 
-START_TEST(wide_encodings_are_read_with_and_without_a_mark)
+/* The bytes are valid until the next call. */
+static struct yk_slice encode(const char *text, const char *encoding)
 {
-    static const char *const encodings[] = {"UTF-16LE", "UTF-16BE"};
+    static char bytes[TEXT_MAX];
+    char *in = (char *)text, *out = bytes;
+    size_t left = strlen(text), room = sizeof bytes;
+    iconv_t converter = iconv_open(encoding, "UTF-8");
 
-    for (size_t i = 0; i < 2 * sizeof encodings / sizeof *encodings; i++) {
-        char marked[] = "\ufeff" CLEAN, wide[TEXT_MAX], *out = wide;
-        char *in = marked + (i % 2 == 0 ? 0 : strlen("\ufeff"));
-        size_t left = strlen(in), room = sizeof wide;
-        iconv_t converter = iconv_open(encodings[i / 2], "UTF-8");
-        struct yk_slice bytes = {(const uint8_t *)wide, 0};
+    ck_assert_uint_eq(iconv(converter, &in, &left, &out, &room), 0);
+    iconv_close(converter);
+    return (struct yk_slice){(const uint8_t *)bytes, sizeof bytes - room};
+}
 
-        ck_assert_uint_eq(iconv(converter, &in, &left, &out, &room), 0);
-        iconv_close(converter);
-        bytes.size = sizeof wide - room;
-        ck_assert_str_eq(read_bytes(bytes), CLEAN_ROWS);
+static const char *const wide_encodings[] = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"};
+
+START_TEST(utf8_and_files_with_a_byte_order_mark_keep_their_letters)
+{
+    ck_assert_str_eq(read_text(POLISH), POLISH_ROWS);
+    ck_assert_str_eq(read_text("\ufeff" POLISH), POLISH_ROWS);
+    for (size_t i = 0; i < sizeof wide_encodings / sizeof *wide_encodings; i++) {
+        struct yk_slice bytes = encode("\ufeff" POLISH, wide_encodings[i]);
+
+        ck_assert_str_eq(read_bytes(bytes), POLISH_ROWS);
         bytes.size--;
-        ck_assert_ptr_nonnull(strstr(read_bytes(bytes), "is damaged"));
+        expect_bytes(bytes, "site.csv: line 3: is not valid UTF-");
     }
+}
+END_TEST
+
+START_TEST(no_encoding_is_guessed)
+{
+    ck_assert_str_eq(read_bytes(encode(POLISH, "WINDOWS-1250")),
+                     "site.csv: line 3: the byte 0xA3 is not UTF-8; open the file in a spreadsheet "
+                     "program and save it as CSV in UTF-8 (in Excel: \"CSV UTF-8\")");
+    expect_bytes(encode(CLEAN, "WINDOWS-1252"), "line 2: the byte 0xE9 is not UTF-8");
+    expect_bytes(encode("id,host,name\r\rtv,10.0.5.1,Café\r", "MACINTOSH"),
+                 "line 3: the byte 0x8E");
+    expect_bytes(encode("id,host,name\ntv,10.0.5.1,電視\n", "SHIFT_JIS"), "line 2: the byte 0x93");
+    for (size_t i = 0; i < sizeof wide_encodings / sizeof *wide_encodings; i++) {
+        expect_bytes(encode(POLISH, wide_encodings[i]), "line 1: is not UTF-8");
+        expect_bytes(encode("id,host\ntv,10.0.5.1\n", wide_encodings[i]),
+                     "without a byte order mark");
+    }
+}
+END_TEST
+
+START_TEST(broken_utf8_is_refused_at_its_line)
+{
+    expect("\ufeff" CLEAN "bar,Caf\xe9,10.0.5.2\n", "line 3: the byte 0xE9");
+    expect(CLEAN "bar,\xed\xa0\x80,10.0.5.2\n", "line 3: the byte 0xED");
+    expect(CLEAN "bar,\xf4\x90\x80\x80,10.0.5.2\n", "line 3: the byte 0xF4");
+    expect(CLEAN "bar,Caf\xc3", "line 3: the byte 0xC3");
 }
 END_TEST
 
@@ -162,7 +203,9 @@ int main(void)
 {
     const TTest *const tests[] = {
         files_as_people_save_them_equal_the_clean_one,
-        wide_encodings_are_read_with_and_without_a_mark,
+        utf8_and_files_with_a_byte_order_mark_keep_their_letters,
+        no_encoding_is_guessed,
+        broken_utf8_is_refused_at_its_line,
         only_id_and_host_are_needed,
         other_files_are_refused_as_a_whole,
         every_error_has_its_row_and_column,
