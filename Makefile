@@ -271,7 +271,7 @@ $(BUILD)/has-ffmpeg:
 # Needs FFmpeg's libraries, which need 170 packages: built by `make encoder` alone.
 # Poppler and libheif are loaded only by the process that draws a page.
 $(BUILD)/yoke-encoder: $(BUILD)/has-ffmpeg $(call objects,encoder) $(BUILD)/libextra.a $(BUILD)/libmedia.a $(BUILD)/libcore.a $(BUILD)/libbase.a
-	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $(filter %.o %.a,$^) $(shell $(PKG_CONFIG) --libs alsa xcb xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass librsvg-2.0 libturbojpeg jansson libcrypto zlib libseccomp gnutls) -lyuv -lm
+	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $(filter %.o %.a,$^) $(shell $(PKG_CONFIG) --libs alsa xcb xcb-damage xcb-xfixes xcb-shm libavdevice libavfilter libavformat libavcodec libswresample libavutil lcms2 libass librsvg-2.0 libturbojpeg jansson libcrypto libutf8proc zlib libseccomp gnutls) -lyuv -lm
 
 $(eval $(call module,directv,directv,libcurl))
 $(eval $(call module,http,http,libmicrohttpd))

@@ -3,10 +3,11 @@
 #include <assert.h>
 #include <stdint.h>
 #include <string.h>
+#include <utf8proc.h>
 
 #include "base/utf8.h"
 
-static uint32_t from_windows_1252(uint8_t byte)
+static int32_t from_windows_1252(uint8_t byte)
 {
     /* 0x80 to 0x9f, where it differs from Latin-1. Unassigned bytes become U+FFFD. */
     static const uint16_t points[32] = {
@@ -18,20 +19,6 @@ static uint32_t from_windows_1252(uint8_t byte)
     return byte < 0xa0 ? points[byte - 0x80] : byte;
 }
 
-/* Writes a character from U+0080 to U+FFFF, and returns its size. */
-static size_t encode(char *out, uint32_t point)
-{
-    if (point < 0x800) {
-        out[0] = (char)(0xc0 | point >> 6);
-        out[1] = (char)(0x80 | (point & 0x3f));
-        return 2;
-    }
-    out[0] = (char)(0xe0 | point >> 12);
-    out[1] = (char)(0x80 | (point >> 6 & 0x3f));
-    out[2] = (char)(0x80 | (point & 0x3f));
-    return 3;
-}
-
 size_t yk_charset_to_utf8(char *out, const char *text, size_t size)
 {
     size_t used = 0;
@@ -41,7 +28,8 @@ size_t yk_charset_to_utf8(char *out, const char *text, size_t size)
         size_t length = yk_utf8_next(text + at, size - at, &point);
 
         if (length == 0) {
-            used += encode(out + used, from_windows_1252((uint8_t)text[at++]));
+            used += (size_t)utf8proc_encode_char(from_windows_1252((uint8_t)text[at++]),
+                                                 (utf8proc_uint8_t *)out + used);
         } else {
             memcpy(out + used, text + at, length);
             used += length;

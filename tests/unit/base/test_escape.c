@@ -137,6 +137,10 @@ START_TEST(columns_count_wide_characters_twice_and_marks_never)
     ck_assert_uint_eq(yk_columns("\u6a5f\u6750", 6), 4);
     ck_assert_uint_eq(yk_columns("\uff21", 3), 2);
     ck_assert_uint_eq(yk_columns("\U0001f4fa", 4), 2);
+    ck_assert_uint_eq(yk_columns("\u26a1", 3), 2);
+    ck_assert_uint_eq(yk_columns("\u00b1\u0416", 4), 2); /* of ambiguous width */
+    ck_assert_uint_eq(yk_columns("\u0915\u0941", 6), 1); /* a vowel sign below its letter */
+    ck_assert_uint_eq(yk_columns("\u0915\u093e", 6), 2); /* and one beside it */
     ck_assert_uint_eq(yk_columns("", 0), 0);
 }
 END_TEST
