@@ -3,6 +3,7 @@
 #include <assert.h>
 #include <string.h>
 #include <strings.h>
+#include <time.h>
 
 #include "base/refusal.h"
 #include "base/timestamp.h"
@@ -68,39 +69,23 @@ int64_t yk_date_parse(const char *text)
                : -1;
 }
 
-static int days_in_month(int year, int month)
-{
-    int days = 31;
-
-    while (!yk_date_exists(year, month, days)) {
-        days--;
-    }
-    return days;
-}
-
 const char *yk_local_text(char out[YK_LOCAL_TEXT_SIZE], yk_local_time local)
 {
-    int64_t day = local / YK_DAY_MINUTES;
     int minute = (int)(local % YK_DAY_MINUTES);
-    int year = 1970;
-    int month = 1;
 
-    for (; day >= 365 + yk_date_exists(year, 2, 29); year++) {
-        day -= 365 + yk_date_exists(year, 2, 29);
-    }
-    for (; day >= days_in_month(year, month); month++) {
-        day -= days_in_month(year, month);
-    }
-    out[0] = 0;
-    yk_append(out, YK_LOCAL_TEXT_SIZE, "", "%04d-%02d-%02d %02d:%02d", year, month, (int)day + 1,
-              minute / 60, minute % 60);
+    yk_date_text(out, local / YK_DAY_MINUTES);
+    yk_append(out, YK_LOCAL_TEXT_SIZE, " ", "%02d:%02d", minute / 60, minute % 60);
     return out;
 }
 
 const char *yk_date_text(char out[YK_LOCAL_TEXT_SIZE], int64_t day)
 {
-    yk_local_text(out, day * YK_DAY_MINUTES);
-    out[strcspn(out, " ")] = 0;
+    /* Not midnight: gmtime_r subtracts leap seconds if the host's time zone counts them. */
+    time_t noon = (day * YK_DAY_MINUTES + YK_DAY_MINUTES / 2) * 60;
+    struct tm date = {0};
+
+    gmtime_r(&noon, &date);
+    strftime(out, YK_LOCAL_TEXT_SIZE, "%F", &date);
     return out;
 }
 

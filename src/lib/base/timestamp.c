@@ -1,6 +1,13 @@
 #include "base/timestamp.h"
 
+#include <assert.h>
 #include <string.h>
+#include <time.h>
+
+#define DAY_S 86400
+
+static_assert(sizeof(time_t) >= 8, "dates after 2037 need a 64-bit time_t; compile with "
+                                   "-D_FILE_OFFSET_BITS=64 -D_TIME_BITS=64");
 
 /* Each reader advances `at` only when it returns true. */
 static bool read_one_of(const char **at, const char *characters)
@@ -29,22 +36,18 @@ static bool read_number(const char **at, size_t digits, int most, int *number)
     return true;
 }
 
-static int days_in(int year, int month)
+/* Counts the days since 1970. False if the date does not exist, which timegm shows by moving it. */
+static bool count_days(int year, int month, int day, int64_t *unix_days)
 {
-    static const int days[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
-    bool is_leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
+    struct tm date = {.tm_year = year - 1900, .tm_mon = month - 1, .tm_mday = day};
 
-    return days[month - 1] + (month == 2 && is_leap);
+    *unix_days = timegm(&date) / DAY_S;
+    return date.tm_mon == month - 1 && date.tm_mday == day;
 }
 
 bool yk_date_exists(int year, int month, int day)
 {
-    return month >= 1 && month <= 12 && day >= 1 && day <= days_in(year, month);
-}
-
-static int64_t days_before(int year)
-{
-    return INT64_C(365) * year + (year + 3) / 4 - (year + 99) / 100 + (year + 399) / 400;
+    return count_days(year, month, day, &(int64_t){0});
 }
 
 static bool read_date(const char **at, int64_t *unix_days)
@@ -53,16 +56,9 @@ static bool read_date(const char **at, int64_t *unix_days)
     int month = 0;
     int day = 0;
 
-    if (!read_number(at, 4, 9999, &year) || !read_one_of(at, "-") ||
-        !read_number(at, 2, 12, &month) || !read_one_of(at, "-") || !read_number(at, 2, 31, &day) ||
-        !yk_date_exists(year, month, day)) {
-        return false;
-    }
-    *unix_days = days_before(year) - days_before(1970) + day - 1;
-    while (--month > 0) {
-        *unix_days += days_in(year, month);
-    }
-    return true;
+    return read_number(at, 4, 9999, &year) && read_one_of(at, "-") &&
+           read_number(at, 2, 12, &month) && read_one_of(at, "-") && read_number(at, 2, 31, &day) &&
+           count_days(year, month, day, unix_days);
 }
 
 static bool read_time(const char **at, int *ms)

@@ -1,5 +1,7 @@
+#include <stdlib.h>
 #include <time.h>
 
+#include "base/dates.h"
 #include "base/timestamp.h"
 #include "lib/suite.h"
 #include "sim/dice.h"
@@ -72,11 +74,36 @@ START_TEST(random_times_agree_with_the_c_library)
 }
 END_TEST
 
+/* The second zone counts leap seconds, where it is installed. */
+START_TEST(dates_are_the_same_in_every_time_zone)
+{
+    static const char *const zones[] = {"<+14>-14", "right/UTC"};
+    static const struct {
+        const char *text;
+        int64_t day;
+    } dates[] = {{"1970-01-01", 0},     {"2000-02-29", 11016}, {"2026-12-24", 20811},
+                 {"2038-01-20", 24856}, {"2100-03-01", 47541}, {"9999-12-31", 2932896}};
+
+    for (size_t zone = 0; zone < sizeof zones / sizeof *zones; zone++) {
+        setenv("TZ", zones[zone], 1);
+        tzset();
+        for (size_t i = 0; i < sizeof dates / sizeof *dates; i++) {
+            ck_assert_int_eq(yk_date_parse(dates[i].text), dates[i].day);
+            ck_assert_str_eq(YK_DATE_TEXT(dates[i].day), dates[i].text);
+        }
+        ck_assert_str_eq(YK_LOCAL_TEXT(20811 * YK_DAY_MINUTES + 450), "2026-12-24 07:30");
+        ck_assert_int_eq(parsed("2026-12-24T18:00:00Z"), CHRISTMAS_EVE_MS);
+    }
+    unsetenv("TZ");
+    tzset();
+}
+END_TEST
+
 int main(void)
 {
-    const TTest *const tests[] = {all_spellings_give_the_same_instant,
-                                  impossible_and_incomplete_times_are_refused,
-                                  random_times_agree_with_the_c_library, NULL};
+    const TTest *const tests[] = {
+        all_spellings_give_the_same_instant, impossible_and_incomplete_times_are_refused,
+        random_times_agree_with_the_c_library, dates_are_the_same_in_every_time_zone, NULL};
 
     return suite_main("timestamp", tests);
 }
