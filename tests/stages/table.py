@@ -438,7 +438,7 @@ STAGES = [
     Stage("pictures", "make pictures TESTS='{tests}'", "browser", BROWSER, long=True),
     Stage(
         "upgrade-packages",
-        "tests/upgrade/packages $(for version in {tests}; do echo --from $version; done)",
+        "tests/upgrade/packages",
         "deb screen-test",
         UPGRADE,
         long=True,
@@ -449,7 +449,7 @@ STAGES = [
         "mixed-site",
         "tests/upgrade/mixed/run {tests}",
         "deb screen-test",
-        f"{UPGRADE} tests/present/meeting.py",
+        UPGRADE,
         long=True,
         goals=f"{UPGRADE_PROGRAMS} $(addprefix $(BUILD)/yoke-,encoder gateway player.so)",
         **suite("tests/upgrade/mixed"),

@@ -24,7 +24,7 @@ SAMPLE_VALUES = {
     "--wall": "2x2",
     "alert --for": "16m",
 }
-# Commands that need no running node. `yoke pair` with an unknown producer is left out: see CHANGELOG.md.
+# Commands that need no running node.
 OFFLINE_COMMANDS = (
     "--version",
     "help",

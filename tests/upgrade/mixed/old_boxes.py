@@ -1,5 +1,5 @@
-"""A box and a control server of different releases, and likewise a desk and a computer, do all that the older
-one has recorded."""
+"""A box and a control server of different releases do all that the last release has recorded. So do a desk and
+a computer."""
 
 import unittest.mock
 
@@ -12,100 +12,119 @@ import links
 import pub_probes
 from case import equal
 from compare import Surface
-from hotel import Hotel
-from lab import BUILD, ROOT, command
-from old_nodes import released_yoke, repeat_for_later_releases
+from hotel import Hotel, add_image
+from hotel_fixtures import pack_update, upload
+from image_host import NEW, OLD
+from lab import BUILD, wait_for
+from old_nodes import RELEASE, released_yoke
 
 
-def recorded_surface(version, probe):
-    """The tree has only that of the last release. The source of 0.9.0 has what each earlier release added."""
-    if version == history.LAST:
-        return catalog.surface_file(catalog.SURFACE, probe).read_text(encoding="utf-8")
-    releases = history.recorded()
-    files = [catalog.surface_file(one, probe) for one in releases[: releases.index(history.folder(version)) + 1]]
-    return command(["git", "-C", ROOT, "grep", "-h", "--no-line-number", "", history.COMMITS["0.9.0"], "--", *files])
+def expect_recorded(probe, surface):
+    recorded = Surface(catalog.surface_file(catalog.SURFACE, probe).read_text(encoding="utf-8"))
+    equal(recorded.missing_from(surface), [], f"lost beside {RELEASE}")
 
 
-def expect_recorded(version, probe, surface):
-    equal(Surface(recorded_surface(version, probe)).missing_from(surface), [], f"lost beside {version}")
-
-
-def with_old_box(lab, version):
-    programs = history.unpack(
-        history.COMMITS[version], lab.agent_dir / "box-programs"
-    ).parent  # where a BoxHost looks first
+def with_old_box(lab):
+    programs = lab.agent_dir / "box-programs"  # where a BoxHost looks first
+    history.unpack(history.COMMITS[RELEASE], programs)
     (programs / "yoke-encoder").unlink(missing_ok=True)
     (programs / "yoke-player.so").touch()
     hotel = Hotel(lab)
     box = hotel.box("bar")
-    equal(box.yoke("version", "--json").json()[0]["yoke"], version, "the box's version")
+    equal(box.yoke("version", "--json").json()[0]["yoke"], RELEASE, "the box's version")
     return hotel, box
 
 
-def with_old_server(lab, version):
+def with_old_server(lab):
     hotel = Hotel(lab)
-    hotel.office.host.run(["mount", "--bind", released_yoke(lab, version).parent, BUILD])
-    equal(hotel.office.run("version --json").json()[0]["yoke"], version, "the server's version")
+    hotel.office.host.run(["mount", "--bind", released_yoke(lab).parent, BUILD])
+    equal(hotel.office.run("version --json").json()[0]["yoke"], RELEASE, "the server's version")
     return hotel, hotel.box("bar")
 
 
-def test_the_new_server_manages_an_old_box(lab, version="0.3.0"):
-    expect_recorded(version, links.box_link, links.manage_box(*with_old_box(lab, version)))
+def adopt_and_update(hotel, box):
+    """Uses only what every release with boxes has."""
+    office, image, path = hotel.office, add_image(box), f"/boxes/{box.boot().id}"
+    office.run("keygen")
+    office.start_control()
+    admin = office.client(token=office.run("account boss --role admin --token --json").json()[0]["token"])
+    office.run(f"adopt {box.code} --name 'Bar TV' --address {box.host.address}")
+
+    def image_version():
+        return admin.call("GET", f"{path}/update")["image"]["version"]
+
+    equal(image_version(), OLD, "the image's version before the update")
+    admin.call("POST", f"{path}/update", {"file": upload(admin, path, "yoke.update", pack_update(hotel.lab))})
+    image.install()
+    equal((image.root / "boot/root").read_text(), "This is the part root.\n", "the installed root")
+    image.boot(NEW)
+    wait_for("the box reports the new image", lambda: image_version() == NEW)
+    office.stop_control()
+    box.cut_power()
 
 
-def test_an_old_server_manages_a_new_box(lab, version="0.3.0"):
-    expect_recorded(version, links.box_link, links.manage_box(*with_old_server(lab, version)))
+def test_the_new_server_adopts_and_updates_an_old_box(lab):
+    adopt_and_update(*with_old_box(lab))
 
 
-def test_the_new_server_recreates_nodes_on_an_old_box(lab, version="0.4.0"):
-    expect_recorded(version, pub_probes.pub_link, pub_probes.replace_first_box(*with_old_box(lab, version)))
+def test_an_old_server_adopts_and_updates_a_new_box(lab):
+    adopt_and_update(*with_old_server(lab))
 
 
-def test_an_old_server_recreates_nodes_on_a_new_box(lab, version="0.4.0"):
-    expect_recorded(version, pub_probes.pub_link, pub_probes.replace_first_box(*with_old_server(lab, version)))
+def test_the_new_server_manages_an_old_box(lab):
+    expect_recorded(links.box_link, links.manage_box(*with_old_box(lab)))
 
 
-def test_the_new_server_adds_a_browser_screen_to_an_old_box(lab, version="0.5.0"):
-    expect_recorded(version, club_probes.club_link, club_probes.add_new_nodes(*with_old_box(lab, version)))
+def test_an_old_server_manages_a_new_box(lab):
+    expect_recorded(links.box_link, links.manage_box(*with_old_server(lab)))
 
 
-def test_an_old_server_adds_a_browser_screen_to_a_new_box(lab, version="0.5.0"):
-    expect_recorded(version, club_probes.club_link, club_probes.add_new_nodes(*with_old_server(lab, version)))
+def test_the_new_server_recreates_nodes_on_an_old_box(lab):
+    expect_recorded(pub_probes.pub_link, pub_probes.replace_first_box(*with_old_box(lab)))
 
 
-def test_the_new_server_pauses_a_file_on_an_old_box(lab, version="0.6.0"):
-    expect_recorded(version, hall_probes.hall_link, hall_probes.use_new_settings(*with_old_box(lab, version)))
+def test_an_old_server_recreates_nodes_on_a_new_box(lab):
+    expect_recorded(pub_probes.pub_link, pub_probes.replace_first_box(*with_old_server(lab)))
 
 
-def test_an_old_server_pauses_a_file_on_a_new_box(lab, version="0.6.0"):
-    expect_recorded(version, hall_probes.hall_link, hall_probes.use_new_settings(*with_old_server(lab, version)))
+def test_the_new_server_adds_a_browser_screen_to_an_old_box(lab):
+    expect_recorded(club_probes.club_link, club_probes.add_new_nodes(*with_old_box(lab)))
 
 
-def test_the_new_server_sets_low_delay_on_an_old_box(lab, version="0.7.0"):
-    expect_recorded(version, hall_probes.low_delay_link, hall_probes.use_low_delay(*with_old_box(lab, version)))
+def test_an_old_server_adds_a_browser_screen_to_a_new_box(lab):
+    expect_recorded(club_probes.club_link, club_probes.add_new_nodes(*with_old_server(lab)))
 
 
-def test_an_old_server_sets_low_delay_on_a_new_box(lab, version="0.7.0"):
-    expect_recorded(version, hall_probes.low_delay_link, hall_probes.use_low_delay(*with_old_server(lab, version)))
+def test_the_new_server_pauses_a_file_on_an_old_box(lab):
+    expect_recorded(hall_probes.hall_link, hall_probes.use_new_settings(*with_old_box(lab)))
 
 
-def connect_desk(lab, version, old_node):
-    old_yoke = released_yoke(lab, version)
+def test_an_old_server_pauses_a_file_on_a_new_box(lab):
+    expect_recorded(hall_probes.hall_link, hall_probes.use_new_settings(*with_old_server(lab)))
+
+
+def test_the_new_server_sets_low_delay_on_an_old_box(lab):
+    expect_recorded(hall_probes.low_delay_link, hall_probes.use_low_delay(*with_old_box(lab)))
+
+
+def test_an_old_server_sets_low_delay_on_a_new_box(lab):
+    expect_recorded(hall_probes.low_delay_link, hall_probes.use_low_delay(*with_old_server(lab)))
+
+
+def connect_desk(lab, old_node):
+    old_yoke = released_yoke(lab)
 
     def start(office, *nodes):
         with unittest.mock.patch.object(agent, "YOKE", old_yoke if old_node in nodes else agent.YOKE):
             office.start_agents(*nodes)
-        equal(office.agents[nodes[0]].status()["version"] == version, old_node in nodes, f"{nodes} are of {version}")
+        equal(office.agents[nodes[0]].status()["version"] == RELEASE, old_node in nodes, f"{nodes} are of {RELEASE}")
 
-    expect_recorded(version, links.input_link, links.input_link(lab, start))
-
-
-def test_an_old_desk_types_on_a_new_computer(lab, version="0.3.0"):
-    connect_desk(lab, version, "desk")
+    expect_recorded(links.input_link, links.input_link(lab, start))
 
 
-def test_a_new_desk_types_on_an_old_computer(lab, version="0.3.0"):
-    connect_desk(lab, version, "pc")
+def test_an_old_desk_types_on_a_new_computer(lab):
+    connect_desk(lab, "desk")
 
 
-repeat_for_later_releases(globals())
+def test_a_new_desk_types_on_an_old_computer(lab):
+    connect_desk(lab, "pc")

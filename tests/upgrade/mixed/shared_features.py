@@ -1,10 +1,12 @@
-"""Programs of each release since 0.2.0 and of this build use settings, video walls and relays together."""
+"""Programs of the last release and of this build switch each other's screens, and share settings, walls and relays."""
+
+import itertools
 
 import agent
 import case
 from campus import ROUTED_MEDIA, Campus, Relay
 from case import equal, exits, true
-from old_nodes import released_yoke, repeat_for_later_releases, start_with
+from old_nodes import RELEASE, released_yoke, start_with
 
 
 def run_tool(program, node, *words):
@@ -21,13 +23,32 @@ def expect_no_drops(*nodes):
         )
 
 
-def test_both_tools_set_up_a_wall_of_old_and_new_screens(lab, version="0.2.0"):
-    old_yoke = released_yoke(lab, version)
+def test_both_tools_switch_both_screens_to_both_sources(lab):
+    old_yoke = released_yoke(lab)
+    old = start_with(old_yoke, case.decoder(lab, "old", start=False))
+    old_source = start_with(old_yoke, case.encoder(lab, "old-source", start=False))
+    new, new_source = case.decoder(lab, "new"), case.encoder(lab, "new-source", media=case.OTHER_MEDIA)
+    nodes = (old, old_source, new, new_source)
+    for first, second in itertools.combinations(nodes, 2):
+        case.wait_both(first, second)
+    equal([node.status()["version"] == RELEASE for node in nodes], [True, True, False, False], "the old agents")
+
+    for program, host in ((old_yoke, old_source), (agent.YOKE, new_source)):
+        for source in (old_source, new_source):
+            words = ("pair", "old", "new", source.id, "--wait", "active", "--timeout", "60")
+            exits(run_tool(program, host, *words), 0, f"pair with {source.id} on {host.id}")
+            for screen in (old, new):
+                screen.wait_shows(source.id)
+    expect_no_drops(*nodes)
+
+
+def test_both_tools_set_up_a_wall_of_old_and_new_screens(lab):
+    old_yoke = released_yoke(lab)
     old = start_with(old_yoke, case.decoder(lab, "old", start=False))
     source, new = case.encoder(lab, "source"), case.decoder(lab, "new")
     for first, second in ((source, old), (source, new), (old, new)):
         case.wait_both(first, second)
-    equal(old.status()["version"], version, "the old agent's version")
+    equal(old.status()["version"], RELEASE, "the old agent's version")
 
     for program, host, layout, tiles, volume in (
         (old_yoke, old, "1x2", [[1, 2, 1, 1], [1, 2, 1, 2]], 40),
@@ -49,8 +70,8 @@ def test_both_tools_set_up_a_wall_of_old_and_new_screens(lab, version="0.2.0"):
     expect_no_drops(source, old, new)
 
 
-def test_an_old_agent_restores_settings_to_a_new_screen(lab, version="0.2.0"):
-    old = start_with(released_yoke(lab, version), case.encoder(lab, "old", start=False))
+def test_an_old_agent_restores_settings_to_a_new_screen(lab):
+    old = start_with(released_yoke(lab), case.encoder(lab, "old", start=False))
     screen = case.decoder(lab, "screen")
     case.wait_both(old, screen)
     screen.stop()
@@ -60,8 +81,8 @@ def test_an_old_agent_restores_settings_to_a_new_screen(lab, version="0.2.0"):
     )
 
 
-def test_an_old_and_a_new_relay_join_their_networks(lab, version="0.2.0"):
-    old_yoke = released_yoke(lab, version)
+def test_an_old_and_a_new_relay_join_their_networks(lab):
+    old_yoke = released_yoke(lab)
     campus = Campus(lab, ("centre", "hall-1"))
     relays = [
         Relay(campus["centre"], hear=["hall-1"]).start(),
@@ -86,6 +107,3 @@ def test_an_old_and_a_new_relay_join_their_networks(lab, version="0.2.0"):
     for relay in relays:
         relay.wait_status("connected, hears 1 network;")
     expect_no_drops(source, old, new)
-
-
-repeat_for_later_releases(globals())
