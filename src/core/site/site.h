@@ -18,7 +18,7 @@ enum yk_refused_why {
     /* its sequence number is below earlier ones: the node's state file is an old one */
     YK_REFUSED_LOW
 };
-#define YK_REFUSED_MAX 16 /* the most origins remembered; the latest ones stay */
+#define YK_REFUSED_MAX 16 /* the most origins remembered */
 #define YK_REFUSED_RECENT (10 * YK_SECOND)
 struct yk_refused {
     struct yk_id origin; /* "none": this entry is free */
@@ -35,6 +35,7 @@ struct yk_site {
     struct yk_id self;
     yk_time replay_due;
     struct yk_refused refused[YK_REFUSED_MAX];
+    struct yk_id sought; /* no other origin replaces its entry in `refused`; may be "none" */
 };
 
 /* The number of bytes that yk_site_init needs for `tracked` nodes. */
@@ -55,6 +56,11 @@ void yk_site_note_refused(struct yk_site *site, struct yk_refused refused);
  * YK_REFUSED_RECENT; otherwise NULL. */
 const struct yk_refused *yk_site_refused(const struct yk_site *site, const struct yk_id *id,
                                          yk_time now);
+/* The same for a node that is not heard; `why` is 0 if its frames are not refused. While more
+ * origins are refused than are remembered, any entry of its host counts for it. `host` is the
+ * address of a node without a record, or NULL. */
+struct yk_refused yk_site_why_unheard(const struct yk_site *site, const struct yk_id *id,
+                                      const uint8_t host[4], yk_time now);
 /* Iterates over the recent ones with that reason: start with NULL; gives NULL after the last. */
 const struct yk_refused *yk_site_next_refused(const struct yk_site *site, enum yk_refused_why why,
                                               const struct yk_refused *previous, yk_time now);

@@ -254,8 +254,9 @@ static bool explain_drops(struct yk_findings *findings, const struct yk_evidence
                "key (\"yoke join\", psk_file, --psk-file)");
     } else if (is_other_key) {
         report(findings, YK_CAUSE_OTHER_KEY, NULL,
-               "no nodes are visible: the site uses another key, not %s; if this host belongs to "
-               "that site, install the site key (\"yoke join\", psk_file, --psk-file)",
+               "no nodes are visible: the site uses another key, not %s, as after a missed key "
+               "rotation; if this host belongs to that site, install the site key (\"yoke join\", "
+               "psk_file, --psk-file)",
                evidence->key);
     } else if (is_refused(evidence, YK_REFUSED_AHEAD)) {
         report(findings, YK_CAUSE_CLOCK_BEHIND, NULL,

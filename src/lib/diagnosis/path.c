@@ -12,6 +12,7 @@
 #include "diagnosis/path_network.h"
 #include "diagnosis/path_playback.h"
 #include "diagnosis/path_walk.h"
+#include "diagnosis/rotation.h"
 #include "diagnosis/usb.h"
 #include "media/protocol.h"
 
@@ -122,16 +123,16 @@ static bool is_one_of_many(const struct yk_walk *walk, const struct yk_refused *
 static bool check_silence(struct yk_walk *walk, const struct yk_peer *peer, const struct yk_id *id,
                           const char *name)
 {
-    const struct yk_refused *frames = yk_site_refused(walk->facts->site, id, walk->facts->now);
+    struct yk_refused frames = yk_site_why_unheard(walk->facts->site, id, NULL, walk->facts->now);
 
-    if (frames != NULL && !is_one_of_many(walk, frames)) {
-        return refused(walk, frames, name);
+    if (frames.why != 0 && !is_one_of_many(walk, &frames)) {
+        return refused(walk, &frames, name);
     }
     if ((peer == NULL || peer->presence == YK_PRESENCE_LOST) &&
         !check_host(walk, yk_cause_explains_silence)) {
         return false;
     }
-    return frames == NULL || refused(walk, frames, name);
+    return frames.why == 0 || refused(walk, &frames, name);
 }
 
 static bool is_host_up(const struct yk_peers *peers, const struct yk_peer *peer)
@@ -206,12 +207,32 @@ static bool check_received(struct yk_walk *walk, const struct yk_peer *peer, con
     return yk_walk_ok(walk, name, "%s: agent online, last seen %s ago at %s", label, age, ip);
 }
 
+static bool has_missed_a_switch(const struct yk_walk *walk)
+{
+    return yk_version_compare(&walk->facts->newest, &walk->consumer->pairing.version) > 0;
+}
+
+static bool fail_on_key(struct yk_walk *walk, const char *sender, const char *key)
+{
+    char text[YK_ROTATION_TEXT_MAX];
+
+    return yk_walk_broken(walk, "key", YK_ROTATION_REMEDY, "%s",
+                          yk_rotation_text(text, walk->consumer, sender, key));
+}
+
 static bool check_key(struct yk_walk *walk)
 {
     const char *theirs = walk->consumer->key, *ours = walk->facts->key;
 
     if (ours[0] == '\0') {
         return yk_walk_ok(walk, "key", "open: messages are not signed");
+    }
+    if (walk->checks->verdict.lacks_key) {
+        return fail_on_key(walk, walk->producer->entry.id.text, walk->producer->key);
+    }
+    if (has_missed_a_switch(walk) && yk_may_lack_key(walk->consumer, ours) &&
+        !yk_faults_has(walk->consumer->faults, YK_FAULT_STATE_NOT_SAVED)) {
+        return fail_on_key(walk, "this host", ours);
     }
     return yk_walk_ok(walk, "key", "signs with %s, %s", theirs,
                       strcmp(theirs, ours) == 0 ? "the same key as this host"
@@ -271,7 +292,7 @@ static bool check_version(struct yk_walk *walk)
 {
     const struct yk_version *own = &walk->consumer->pairing.version;
     const struct yk_version *newest = &walk->facts->newest;
-    bool is_behind = yk_version_compare(newest, own) > 0;
+    bool is_behind = has_missed_a_switch(walk);
     char next[YK_CHECK_NEXT_MAX];
 
     if (is_behind && walk->facts->is_here && !check_host(walk, is_of_the_disk)) {

@@ -61,11 +61,13 @@ static int by_size_and_id(const void *a, const void *b)
  * into account, so it is asked for once for each problem. */
 static struct yk_problem with_own_fault(const struct yk_peers *peers, struct yk_problem problem)
 {
-    if (problem.peer != NULL && problem.peer->presence == YK_PRESENCE_LIVE) {
-        enum yk_fault own = yk_verdict_of(peers, problem.peer).fault;
+    struct yk_node_verdict own = {0};
 
-        problem.fault = own != YK_FAULT_NONE ? own : problem.fault;
+    if (problem.peer != NULL && problem.peer->presence == YK_PRESENCE_LIVE) {
+        own = yk_verdict_of(peers, problem.peer);
+        problem.fault = own.fault != YK_FAULT_NONE ? own.fault : problem.fault;
     }
+    problem.label = (own.lacks_key ? yk_verdict_words(&own) : yk_fault_info(problem.fault))->label;
     return problem;
 }
 
@@ -233,8 +235,7 @@ const char *yk_problem_text(char out[YK_PROBLEM_TEXT_MAX], const struct yk_probl
     } else {
         yk_consumers_text(affected, count, yk_usb_count(problem->screens, count));
     }
-    yk_append(out, YK_PROBLEM_TEXT_MAX, ": ", "%s; affects %s",
-              yk_fault_info(problem->fault)->label, affected);
+    yk_append(out, YK_PROBLEM_TEXT_MAX, ": ", "%s; affects %s", problem->label, affected);
     for (size_t i = 0; i < count && i < SCREENS_NAMED_MAX; i++) {
         yk_append(out, YK_PROBLEM_TEXT_MAX, i == 0 ? ": " : ", ", "%s",
                   problem->screens[i]->entry.id.text);

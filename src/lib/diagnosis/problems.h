@@ -10,6 +10,7 @@ struct yk_problem {
     struct yk_id id;            /* the node to check; the first one of a host or network */
     const struct yk_peer *peer; /* that node; NULL for a source that is not known */
     enum yk_fault fault;        /* its own or its host's, or else what its screens report */
+    const char *label;          /* for people */
     size_t screen_count;
     const struct yk_peer **screens; /* those affected, sorted by id; may include `peer` */
 };

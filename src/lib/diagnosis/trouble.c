@@ -9,7 +9,11 @@
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
 #include "diagnosis/report.h"
+#include "diagnosis/rotation.h"
 #include "diagnosis/usb.h"
+
+/* Anybody may send frames with another key: nobody is to be led to hand him ours. */
+#define OTHER_KEY_REMEDY "if that host belongs to this site, install the site key on it"
 
 const char *yk_presence_name(const struct yk_peer *peer)
 {
@@ -49,10 +53,9 @@ const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site 
     switch (refused->why) {
     case YK_REFUSED_KEY:
         if (key[0] != '\0') {
-            /* Anybody may send them: nobody is to be led to hand him the key. */
             snprintf(out + used, left,
-                     "they are signed with another key, not %s; if that host belongs to this site, "
-                     "install the site key on it",
+                     "they are signed with another key, not %s, as after a missed key "
+                     "rotation; " OTHER_KEY_REMEDY,
                      key);
             return out;
         }
@@ -74,6 +77,15 @@ const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site 
     }
     snprintf(out + used, left, "%s", why);
     return out;
+}
+
+void yk_refused_describe(struct yk_trouble *trouble, const struct yk_site *site,
+                         const struct yk_refused *refused)
+{
+    yk_refused_text(trouble->text, site, refused);
+    if (refused->why == YK_REFUSED_KEY && site->receiver.auth->key.set) {
+        trouble->remedy_at = strlen(trouble->text) - strlen(OTHER_KEY_REMEDY);
+    }
 }
 
 /* ---- one node's trouble */
@@ -134,23 +146,24 @@ static bool quote(const struct writer *writer, const struct yk_peer *peer,
 
 static void describe_silence(const struct writer *writer, const struct yk_peer *peer)
 {
-    const struct yk_refused *refused = yk_site_refused(writer->site, &peer->entry.id, writer->now);
+    struct yk_refused refused =
+        yk_site_why_unheard(writer->site, &peer->entry.id, NULL, writer->now);
     enum yk_fault fault = writer->verdict->fault;
     char age[32];
 
-    if (refused != NULL && writer->verdict->is_on_box &&
-        (refused->why == YK_REFUSED_AHEAD || refused->why == YK_REFUSED_HIGH)) {
+    if (writer->verdict->is_on_box &&
+        (refused.why == YK_REFUSED_AHEAD || refused.why == YK_REFUSED_HIGH)) {
         PUT(writer, "its clock is or was over an hour ahead, so its messages are dropped");
         advise(writer, YK_CLOCK_BOX_REMEDY);
         return;
     }
-    if (refused != NULL && writer->verdict->is_on_box && refused->why == YK_REFUSED_LOW) {
+    if (writer->verdict->is_on_box && refused.why == YK_REFUSED_LOW) {
         PUT(writer, "its sequence numbers went backwards, so its messages are dropped");
         advise(writer, YK_CLOCK_BOX_REMEDY ", then restart all boxes");
         return;
     }
-    if (refused != NULL) {
-        yk_refused_text(writer->out->text, writer->site, refused);
+    if (refused.why != 0) {
+        yk_refused_describe(writer->out, writer->site, &refused);
         return;
     }
 
@@ -298,6 +311,13 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
         if (misfit.remedy[0] != '\0') {
             advise(writer, misfit.remedy);
         }
+        return true;
+    }
+    if (writer->verdict->lacks_key) {
+        char text[YK_ROTATION_TEXT_MAX];
+
+        PUT(writer, "%s", yk_rotation_text(text, peer, source->entry.id.text, source->key));
+        advise(writer, yk_verdict_remedy(writer->verdict).text);
         return true;
     }
     if (fault == YK_FAULT_OTHER_NETWORK && !writer->verdict->is_on_box) {

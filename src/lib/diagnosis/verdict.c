@@ -7,6 +7,7 @@
 #include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
 #include "diagnosis/location.h"
+#include "diagnosis/rotation.h"
 #include "diagnosis/usb.h"
 
 /* No source causes these, and no other source would give such a screen a picture. */
@@ -313,6 +314,8 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
         verdict.owner = YK_BLAME_SOURCE;
     }
     verdict.is_routed = verdict.fault == YK_FAULT_NO_STREAM && are_apart(source, screen);
+    verdict.lacks_key =
+        verdict.fault == YK_FAULT_SOURCE_UNREACHABLE && yk_may_lack_key(screen, source->key);
     return verdict;
 }
 
@@ -460,8 +463,10 @@ struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict)
     struct yk_remedy remedy = yk_remedy_fill(yk_remedy_choose(fault, verdict->is_on_box),
                                              verdict->node.text, verdict->is_appliance);
 
-    if (verdict->is_relayed && (fault == YK_FAULT_OFFLINE || fault == YK_FAULT_HOST_DOWN ||
-                                fault == YK_FAULT_SOURCE_OFFLINE)) {
+    if (verdict->lacks_key) {
+        strcpy(remedy.text, YK_ROTATION_REMEDY);
+    } else if (verdict->is_relayed && (fault == YK_FAULT_OFFLINE || fault == YK_FAULT_HOST_DOWN ||
+                                       fault == YK_FAULT_SOURCE_OFFLINE)) {
         yk_append(remedy.text, sizeof remedy.text, "; ", "%s",
                   "relays also drop its frames if its clock is over 5 min behind");
     } else if (verdict->is_relayed && fault == YK_FAULT_SOURCE_UNREACHABLE) {
@@ -489,7 +494,12 @@ const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdi
     static const struct yk_fault_info inherited = {
         .label = "Source cannot be controlled",
         .detail = "the host that controls its source is offline, but it stays on its last channel"};
+    static const struct yk_fault_info rotation = {.label = "Missed key rotation",
+                                                  .detail = YK_ROTATION_CAUSE};
 
+    if (verdict->lacks_key) {
+        return &rotation;
+    }
     if (verdict->is_uncontrolled && yk_fault_info(verdict->fault)->offline != NULL) {
         return verdict->is_inherited ? &inherited : &own;
     }

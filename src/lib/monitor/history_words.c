@@ -5,6 +5,7 @@
 
 #include "base/duration.h"
 #include "base/refusal.h"
+#include "diagnosis/rotation.h"
 #include "diagnosis/wall.h"
 
 /* ADD begins a new clause, and JOIN continues one. */
@@ -150,6 +151,11 @@ static void add_failed_switch(char *out, const struct yk_site *site,
         JOIN(out, "[%s]", yk_reason_name(operation->reason));
     }
     add_author(out, "sent", &entry->by);
+    if (operation->outcome != YK_SEEN_REFUSED &&
+        yk_may_lack_key(yk_peers_find(&site->peers, &entry->id),
+                        site->receiver.auth->key.fingerprint)) {
+        ADD(out, YK_ROTATION_CAUSE);
+    }
 }
 
 static void add_picture(char *out, const struct yk_site *site, const struct yk_history_entry *entry)

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{id: string, look: string, why: string | null, since: number | null, device: string | null, box?: string | null,
- *   verdict: {code: string, node: string, label: string, detail: string, remedy: string, uncontrolled?: boolean, cause?: string}, diagnosis?: {offline?: string, remedy?: string | null}}} FaultyDevice
+ *   verdict: {code: string, node: string, label: string, detail: string, remedy: string, uncontrolled?: boolean, cause?: string}, diagnosis?: {offline?: string, cause?: string | null, remedy?: string | null}}} FaultyDevice
  */
 
 const offlineAdvice = () =>
@@ -22,6 +22,15 @@ const applianceText = (appliance) =>
   `${model.screens.has(appliance.id) ? "receiver" : "transmitter"} at ${plain(appliance.device)}`;
 
 /**
+ * For an offline device whose messages arrive but are dropped, as after a missed key rotation. Empty for any other.
+ * @param {FaultyDevice} device
+ */
+const droppedText = ({ diagnosis }) =>
+  diagnosis?.remedy
+    ? [hasRole("operator") && diagnosis.cause, diagnosis.remedy].filter(Boolean).map(sentence).join(" ")
+    : "";
+
+/**
  * The cause of a device's own fault, or what to check.
  * @param {FaultyDevice} device
  */
@@ -34,8 +43,8 @@ function adviceText(device) {
   if (code === "other-network") {
     return cause;
   }
-  if (device.box && device.diagnosis?.remedy && ["offline", "host-down"].includes(code)) {
-    return sentence(device.diagnosis.remedy);
+  if (droppedText(device) && ["offline", "host-down"].includes(code)) {
+    return droppedText(device);
   }
   if (!device.device) {
     return ["offline", "host-down"].includes(code) ? offlineAdvice() : cause;
@@ -78,7 +87,7 @@ function faultText(screen) {
     case "host-down":
     case "network-cut-off":
     case "relay-down":
-      return screen.asked
+      return screen.asked && !droppedText(screen)
         ? `${label}${sinceText(screen)}. It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.`
         : deviceFaultText(screen);
     case "source-offline":

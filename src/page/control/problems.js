@@ -41,9 +41,10 @@ function describeOutage({ key, id, own, affected }) {
     };
   }
   const check =
-    own.box || own.verdict.code === "host-down"
-      ? sentence((own.box && own.diagnosis?.remedy) || own.verdict.remedy)
-      : "Check that the host is on and connected, and that its agents are running.";
+    droppedText(own) ||
+    (own.box || own.verdict.code === "host-down"
+      ? sentence(own.verdict.remedy)
+      : "Check that the host is on and connected, and that its agents are running.");
   const advice = isServerClockWrong() ? offlineAdvice() : check;
   const appliances = devices.some(isUncontrolled)
     ? "Its appliances stay on their channels, but cannot be controlled. "

@@ -197,6 +197,9 @@ function refusalText(line) {
   if (line.released && ["waiting", "unanswered", "superseded"].includes(line.outcome)) {
     return null; // the move goes on without this port
   }
+  if (line.reason === "other-key") {
+    return "not reached, probably missed a key rotation";
+  }
   switch (line.outcome === "refused" ? line.reason : line.outcome) {
   case "saved": case "active": case "pending": case "skipped":
     return null;

@@ -31,6 +31,9 @@ struct yk_context *yk_context_open(const struct yk_options *options, struct yk_r
         yk_context_close(context);
         return NULL;
     }
+    if (context->about != NULL) {
+        yk_id_parse(&context->observer->site.sought, yk_slice_of(context->about));
+    }
     return context;
 }
 

@@ -6,6 +6,7 @@
 #include "command/print.h"
 #include "diagnosis/decoding.h"
 #include "diagnosis/location.h"
+#include "diagnosis/rotation.h"
 #include "diagnosis/trouble.h"
 #include "diagnosis/usb.h"
 #include "diagnosis/wall.h"
@@ -35,13 +36,13 @@ static bool find_nearest(const struct yk_request *operation, const struct yk_end
 
 bool yk_explain_refused(const struct yk_site *site, const struct yk_id *id)
 {
-    const struct yk_refused *refused = yk_site_refused(site, id, yk_now());
+    struct yk_refused refused = yk_site_why_unheard(site, id, NULL, yk_now());
     char text[YK_REFUSED_TEXT_MAX];
 
-    if (refused != NULL) {
-        yk_print_error("%s", yk_refused_text(text, site, refused));
+    if (refused.why != 0) {
+        yk_print_error("%s", yk_refused_text(text, site, &refused));
     }
-    return refused != NULL;
+    return refused.why != 0;
 }
 
 void yk_explain_wall_names(const struct yk_peers *peers)
@@ -287,7 +288,8 @@ static void explain_unanswered(const struct yk_request *operation, struct yk_con
 {
     const struct yk_peer *peer =
         yk_peers_find(&operation->observer->site.peers, &operation->consumer.id);
-    char age[32];
+    const char *key = context->access.auth.key.fingerprint;
+    char age[32], cause[YK_ROTATION_TEXT_MAX];
 
     if (send_error != 0) {
         yk_context_explain_send_error(context, send_error);
@@ -303,6 +305,9 @@ static void explain_unanswered(const struct yk_request *operation, struct yk_con
                        "frames; the pairing may have been saved",
                        consumer);
         yk_context_explain_silence(context);
+    } else if (yk_may_lack_key(peer, key)) {
+        yk_print_error("%s: did not respond; %s; " YK_ROTATION_REMEDY, consumer,
+                       yk_rotation_text(cause, peer, "this host", key));
     } else {
         yk_print_error("%s: last seen %s ago, but did not respond: it just went offline (the "
                        "pairing applies when it returns), cannot save its state (check its log), "

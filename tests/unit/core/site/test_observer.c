@@ -535,6 +535,72 @@ START_TEST(a_refused_frame_is_remembered_for_a_short_time_under_its_origin)
 }
 END_TEST
 
+static void refuse_at(const char *origin, uint8_t host, uint16_t network)
+{
+    rig.now += YK_MS;
+    yk_site_note_refused(&rig.observer->site,
+                         (struct yk_refused){.origin = id_of(origin),
+                                             .from = {.ip = {10, 9, 0, host}, .network = network},
+                                             .why = YK_REFUSED_KEY,
+                                             .at = rig.now});
+}
+
+static void refuse_rack(int count, uint8_t host, uint16_t network)
+{
+    char origin[32];
+
+    for (int i = 0; i < count; i++) {
+        snprintf(origin, sizeof origin, "tv-%d-%d", host, i);
+        refuse_at(origin, host, network);
+    }
+}
+
+static bool is_explained(const char *node, uint8_t host)
+{
+    struct yk_id id = id_of(node);
+    struct yk_refused refused =
+        yk_site_why_unheard(&rig.observer->site, &id, (uint8_t[]){10, 9, 0, host}, rig.now);
+
+    return refused.why == YK_REFUSED_KEY && yk_id_equal(&refused.origin, &id);
+}
+
+START_TEST(a_host_stands_for_its_nodes_only_while_too_many_are_refused)
+{
+    snoop_init_keys(&rig, "the key", "the key");
+    snoop_producer(&rig, "heard", YK_STATE_IDLE);
+    refuse_rack(YK_REFUSED_MAX - 1, 1, YK_OWN_NETWORK);
+    ck_assert(!is_explained("stopped", 1));
+    refuse_rack(100, 1, YK_OWN_NETWORK);
+    ck_assert(is_explained("tv-1-0", 1));
+    ck_assert(!is_explained("elsewhere", 2));
+    ck_assert(!is_explained("heard", 1));
+    rig.now += YK_REFUSED_RECENT;
+    ck_assert(!is_explained("tv-1-0", 1));
+    refuse_rack(100, 1, YK_OWN_NETWORK + 1);
+    ck_assert(!is_explained("behind-the-relay", 1));
+    snoop_fini(&rig);
+}
+END_TEST
+
+START_TEST(a_rack_displaces_neither_other_hosts_nor_the_sought_node)
+{
+    struct yk_id sought = id_of("tv-1-0");
+
+    snoop_init_keys(&rig, "the key", "the key");
+    rig.observer->site.sought = sought;
+    refuse_rack(100, 1, YK_OWN_NETWORK);
+    refuse_rack(100, 3, YK_OWN_NETWORK);
+    ck_assert_ptr_nonnull(yk_site_refused(&rig.observer->site, &sought, rig.now));
+    ck_assert(is_explained("tv-1-1", 1) && is_explained("tv-3-1", 3));
+    refuse_at("lobby", 2, YK_OWN_NETWORK);
+    refuse_rack(100, 1, YK_OWN_NETWORK);
+    refuse_at("patio", 4, YK_OWN_NETWORK);
+    refuse_rack(100, 1, YK_OWN_NETWORK);
+    ck_assert(is_explained("lobby", 2) && is_explained("patio", 4));
+    snoop_fini(&rig);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -542,6 +608,8 @@ int main(void)
         only_announcements_keep_a_node_live,
         a_state_is_told_once_by_event_or_by_announcement,
         nodes_are_forgotten_after_a_day,
+        a_host_stands_for_its_nodes_only_while_too_many_are_refused,
+        a_rack_displaces_neither_other_hosts_nor_the_sought_node,
         two_senders_under_one_id_are_noticed,
         an_operation_is_followed_to_active,
         an_unpair_is_followed_to_idle,

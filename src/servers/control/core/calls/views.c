@@ -92,6 +92,9 @@ static struct yk_node_verdict verdict_of(const struct yk_rights *rights,
         return verdict;
     }
     if (peer == NULL) {
+        if (yk_host_explain_key(rights->control, &device->entry.id, trouble)) {
+            return verdict;
+        }
         if (!yk_clock_explain(rights->control, &device->entry.id, why, YK_TROUBLE_MAX)) {
             strcpy(why, "offline");
             trouble->cause_at = strlen(why);

@@ -6,6 +6,7 @@
 #include "base/duration.h"
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/devices.h"
+#include "control/core/model/hosts.h"
 #include "control/core/model/notes.h"
 #include "diagnosis/remedy.h"
 
@@ -179,28 +180,11 @@ void yk_clock_annotate(const struct yk_control *control, json_t *object)
     }
 }
 
-/* The site remembers only a few refused nodes. If there are more, one stands for its host. */
-static const struct yk_refused *find_refused(const struct yk_control *control,
-                                             const struct yk_id *node)
-{
-    const struct yk_site *site = &control->observer.site;
-    const struct yk_device *device = yk_device_find(control, node->text);
-    const struct yk_refused *own = yk_site_refused(site, node, control->now), *neighbour = NULL;
-    size_t count = 0;
-
-    for (const struct yk_refused *at = NULL;
-         device != NULL &&
-         (at = yk_site_next_refused(site, YK_REFUSED_HIGH, at, control->now)) != NULL;
-         count++) {
-        neighbour = memcmp(at->from.ip, device->host, sizeof device->host) == 0 ? at : neighbour;
-    }
-    return own != NULL || count < YK_REFUSED_MAX ? own : neighbour;
-}
-
 bool yk_clock_explain_refusal(const struct yk_control *control, const struct yk_id *node, char *out,
                               size_t capacity)
 {
-    return control->clocks.verdict != YK_CLOCK_DISPUTED && find_refused(control, node) != NULL &&
+    return control->clocks.verdict != YK_CLOCK_DISPUTED &&
+           yk_control_why_unheard(control, node).why != 0 &&
            yk_clock_explain(control, node, out, capacity);
 }
 
@@ -208,10 +192,9 @@ bool yk_clock_explain(const struct yk_control *control, const struct yk_id *node
                       size_t capacity)
 {
     const struct yk_site *site = &control->observer.site;
-    const struct yk_refused *refused = find_refused(control, node);
+    struct yk_refused refused = yk_control_why_unheard(control, node);
     const struct yk_peer *peer = yk_peers_find(&site->peers, node);
-    bool is_ahead = refused != NULL && refused->why == YK_REFUSED_AHEAD &&
-                    refused->at >= site->receiver.wall.at;
+    bool is_ahead = refused.why == YK_REFUSED_AHEAD && refused.at >= site->receiver.wall.at;
     bool is_behind = peer != NULL && peer->presence == YK_PRESENCE_LIVE && peer->has_clock &&
                      peer->last_ann >= site->receiver.wall.at &&
                      blocks_frames(peer->clock_ahead_ms);
@@ -223,7 +206,7 @@ bool yk_clock_explain(const struct yk_control *control, const struct yk_id *node
     }
 
     bool is_on_box = yk_box_of(control, node->text) != NULL;
-    bool was_ahead = refused != NULL && refused->why == YK_REFUSED_HIGH;
+    bool was_ahead = refused.why == YK_REFUSED_HIGH;
 
     if (is_ahead || is_behind || was_ahead) {
         snprintf(out, capacity, "its clock %s over an hour %s the control server's; %s",

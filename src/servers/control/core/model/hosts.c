@@ -81,3 +81,23 @@ void yk_host_set_removed(struct yk_control *control, const struct yk_device *dev
     json_object_set_new(yk_records(control, HOSTS), id, record);
     yk_record_save(control, HOSTS, id);
 }
+
+struct yk_refused yk_control_why_unheard(const struct yk_control *control, const struct yk_id *id)
+{
+    const struct yk_device *device = yk_device_find(control, id->text);
+
+    return yk_site_why_unheard(&control->observer.site, id, device != NULL ? device->host : NULL,
+                               control->now);
+}
+
+bool yk_host_explain_key(const struct yk_control *control, const struct yk_id *id,
+                         struct yk_trouble *trouble)
+{
+    struct yk_refused refused = yk_control_why_unheard(control, id);
+
+    if (refused.why != YK_REFUSED_KEY || yk_peers_is_live(&control->observer.site.peers, id)) {
+        return false;
+    }
+    yk_refused_describe(trouble, &control->observer.site, &refused);
+    return true;
+}

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "control/core/model/devices.h"
+#include "diagnosis/trouble.h"
 
 /* Records the address of an announcement, if it has one. */
 void yk_host_note(struct yk_control *control, struct yk_device *device, const struct yk_peer *peer);
@@ -18,3 +19,8 @@ const char *yk_host_of(const struct yk_control *control, const char *id);
 bool yk_is_removed(const struct yk_control *control, const char *id);
 void yk_host_set_removed(struct yk_control *control, const struct yk_device *device,
                          bool is_removed);
+/* yk_site_why_unheard, also for a device that was not heard since the start. */
+struct yk_refused yk_control_why_unheard(const struct yk_control *control, const struct yk_id *id);
+/* True if an offline device's host sends with another key. Then fills the empty `trouble`. */
+bool yk_host_explain_key(const struct yk_control *control, const struct yk_id *id,
+                         struct yk_trouble *trouble);

@@ -1,17 +1,20 @@
 #include "control/core/switching/route.h"
 
 #include "control/core/model/author.h"
+#include "control/core/model/hosts.h"
 #include "control/core/model/tiles.h"
 #include "control/core/model/verdicts.h"
 #include "control/core/switching/desk_moves.h"
 #include "control/core/switching/moves.h"
 #include "control/core/switching/setting_sender.h"
 #include "core/site/resend.h"
+#include "diagnosis/rotation.h"
 
 #define UNDER_WAY_MAX (500 * YK_MS) /* a line without an answer holds up the next one so long */
 #define WINNER_WAIT (500 * YK_MS)   /* for the announcement after "superseded" */
 #define ABSENT_SENDING \
-    YK_SECOND /* for a screen that is not there: until the agents have heard it */
+    YK_SECOND                 /* for a screen that is not there: until the agents have heard it */
+#define OTHER_KEY "other-key" /* a result's reason */
 
 /* ---- where a screen is going */
 
@@ -221,7 +224,13 @@ static bool decide_absent(struct yk_control *control, struct yk_switch_line *lin
     if (yk_peers_is_live(peers, &line->screen) || !yk_control_is_due(control, control->heard_at)) {
         return false;
     }
-    if (peers->live_count > 0) { /* they remember the intent */
+
+    struct yk_trouble trouble = {0};
+
+    if (yk_host_explain_key(control, &line->screen, &trouble)) {
+        yk_switch_decide(line, peers->live_count > 0 ? YK_RESULT_WAITING : YK_RESULT_UNANSWERED,
+                         OTHER_KEY, json_string(trouble.text));
+    } else if (peers->live_count > 0) { /* they remember the intent */
         yk_switch_decide(line, YK_RESULT_WAITING, NULL,
                          json_string("offline; will switch if it reconnects within 24 h"));
     } else {
@@ -239,6 +248,9 @@ static void decide_unanswered(const struct yk_control *control, struct yk_switch
     if (peer != NULL && yk_faults_has(peer->faults, YK_FAULT_STATE_NOT_SAVED)) {
         yk_switch_decide(line, YK_RESULT_UNANSWERED, info->code,
                          yk_fault_text(control, peer, YK_FAULT_STATE_NOT_SAVED));
+    } else if (yk_may_lack_key(peer, control->observer.site.receiver.auth->key.fingerprint)) {
+        yk_switch_decide(line, YK_RESULT_UNANSWERED, OTHER_KEY,
+                         json_string("no response: " YK_ROTATION_CAUSE "; " YK_ROTATION_REMEDY));
     } else {
         yk_switch_decide(line, YK_RESULT_UNANSWERED, NULL, json_string("no response yet"));
     }

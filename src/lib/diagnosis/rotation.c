@@ -1,0 +1,17 @@
+#include "diagnosis/rotation.h"
+
+#include <stdio.h>
+#include <string.h>
+
+bool yk_may_lack_key(const struct yk_peer *node, const char *key)
+{
+    return node != NULL && node->presence == YK_PRESENCE_LIVE && strcmp(node->key, key) != 0;
+}
+
+const char *yk_rotation_text(char out[YK_ROTATION_TEXT_MAX], const struct yk_peer *node,
+                             const char *sender, const char *key)
+{
+    snprintf(out, YK_ROTATION_TEXT_MAX, "it signs with key %s, but %s with %s: " YK_ROTATION_CAUSE,
+             node->key, sender, key);
+    return out;
+}
