@@ -2,6 +2,7 @@
 
 import contextlib
 import http.client
+import json
 import sqlite3
 import time
 
@@ -187,7 +188,6 @@ def test_a_backup_of_0_3_0_needs_consent_without_boxes_and_resumes_nothing(lab):
     equal(
         (refusal["field"], owner.start(spare, restore=True, check=True)["question"]), ("alone", "alone"), "the question"
     )
-    expect_refusal(owner.start(spare, restore=True, rekey=True), "No box of this site responds")
     began = time.time()
     true("#" not in owner.start(spare, restore=True, alone=True)["link"], "the link leads to the sign-in page")
 
@@ -209,6 +209,28 @@ def test_a_backup_of_0_3_0_needs_consent_without_boxes_and_resumes_nothing(lab):
             ask("SELECT min(value ->> 'from_ms') FROM records WHERE kind = 'schedules'")[0][0] >= began * 1000,
             "no schedule catches up",
         )
+
+
+def imitate_0_3_0(box):
+    """Replaces the box's service with one that refuses a single request, without naming its version."""
+    key = json.loads(box.state_file.read_text())["key"]
+    refusal = json.dumps({"error": "request: not known to yoke 0.3.0; update the box", "reason": "failed"})
+    serve = 'echo "$0" | openssl s_server -accept 9757 -naccept 1 -ign_eof -nocert -psk_identity key -psk "$1"'
+    box.host.spawn("old-box", ["sh", "-c", serve, refusal, key])
+    wait_for("it listens", lambda: ":9757" in box.host.run(["ss", "-Hltn"]))
+
+
+def test_boxes_of_0_3_0_are_named_and_no_new_key_is_offered(lab):
+    office, bar, spare = (new_box(lab, name) for name in ("office", "bar", "spare"))
+    owner = Owner(lab, office, bar)
+    backup = owner.download()
+    destroy(office)
+    bar.cut_power()
+    imitate_0_3_0(bar)
+    refusal = owner.restore(spare, backup, alone=True)
+    expect_refusal(refusal, "boxes run yoke 0.3.0")
+    expect_refusal(refusal, "image of yoke 0.9.0")
+    equal((refusal.get("field"), list(spare.etc.iterdir())), (None, []), "the question, and the new box's files")
 
 
 def test_a_locked_out_box_does_not_come_back(lab):

@@ -9,7 +9,6 @@
 static const struct yk_ballot ballots[] = {{.box.id = "none"},
                                            {.box.id = "negative", .copy_counter = INT64_MIN},
                                            {.box.id = "same", .copy_counter = BACKUP},
-                                           {.box.id = "outdated", .is_copy_unknown = true},
                                            {.box.id = "absurd", .copy_counter = INT64_MAX},
                                            {.box.id = "newer", .copy_counter = BACKUP + 1},
                                            {.box.id = "newest", .copy_counter = NOW_S}};
@@ -41,9 +40,8 @@ static void expect_report(const struct yk_ballot *ballot, const char *words, jso
 
 START_TEST(only_a_plausible_claim_has_a_date)
 {
-    expect_report(&ballots[3], "Bar may have", 0);
-    expect_report(&ballots[4], "Bar claims", 0);
-    expect_report(&ballots[6], "Bar has", NOW_S * INT64_C(1000));
+    expect_report(&ballots[3], "Bar claims", 0);
+    expect_report(&ballots[5], "Bar has", NOW_S * INT64_C(1000));
 }
 END_TEST
 

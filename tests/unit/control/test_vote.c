@@ -4,19 +4,18 @@
 static struct yk_ballot ballots[8], winner;
 static size_t count;
 
-/* Each word is an ID and a key. Upper case: only its fingerprint. '?': it may not vote. */
+/* Each word is an ID and a key. '-': it is silent. '?': it may not vote. */
 static enum yk_vote vote(const char *words)
 {
     for (count = 0; *words != '\0'; words += strspn(words, " ")) {
         size_t size = strcspn(words, " ");
 
-        ballots[count++] = (struct yk_ballot){.box.id = {words[0]},
-                                              .may_vote = words[size - 1] != '?',
-                                              .kind = words[1] == '-'   ? YK_BALLOT_SILENT
-                                                      : words[1] >= 'a' ? YK_BALLOT_TOKEN
-                                                                        : YK_BALLOT_FINGERPRINT,
-                                              .fingerprint = {(char)(words[1] | ' ')},
-                                              .token = {.key = {(uint8_t)words[1]}, .key_size = 1}};
+        ballots[count++] =
+            (struct yk_ballot){.box.id = {words[0]},
+                               .may_vote = words[size - 1] != '?',
+                               .kind = words[1] == '-' ? YK_BALLOT_SILENT : YK_BALLOT_TOKEN,
+                               .fingerprint = {words[1]},
+                               .token = {.key = {(uint8_t)words[1]}, .key_size = 1}};
         words += size;
     }
     count = yk_ballots_keep_cast(ballots, count);
@@ -39,20 +38,11 @@ START_TEST(an_id_at_many_addresses_has_one_vote)
 }
 END_TEST
 
-START_TEST(old_boxes_vote_for_the_key_that_a_new_one_sends)
-{
-    ck_assert_int_eq(vote("1A 2x 3a"), YK_VOTE_WON);
-    ck_assert(winner.kind == YK_BALLOT_TOKEN && winner.token.key[0] == 'a');
-    ck_assert_int_eq(vote("1x 2A 3A"), YK_VOTE_WON);
-    ck_assert_int_eq(winner.kind, YK_BALLOT_FINGERPRINT);
-}
-END_TEST
-
 START_TEST(a_box_without_a_vote_must_show_the_whole_key)
 {
-    ck_assert_int_eq(vote("1a 2a? 3A? 4x? 5x?"), YK_VOTE_WON);
+    ck_assert_int_eq(vote("1a 2a? 3x? 4x?"), YK_VOTE_WON);
     ck_assert(yk_ballot_agrees(&ballots[1], &winner));
-    ck_assert(!yk_ballot_agrees(&ballots[2], &winner) && !yk_ballot_agrees(&ballots[3], &winner));
+    ck_assert(!yk_ballot_agrees(&ballots[2], &winner));
     ballots[1].token.key[0] = 'b'; /* a fingerprint is short enough to be forged */
     ck_assert(!yk_ballot_agrees(&ballots[1], &winner));
 }
@@ -62,7 +52,6 @@ int main(void)
 {
     const TTest *const tests[] = {most_boxes_win_and_a_tie_is_not_won,
                                   an_id_at_many_addresses_has_one_vote,
-                                  old_boxes_vote_for_the_key_that_a_new_one_sends,
                                   a_box_without_a_vote_must_show_the_whole_key, NULL};
 
     return suite_main("vote", tests);

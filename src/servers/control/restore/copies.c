@@ -47,7 +47,7 @@ static bool store(const struct offer *best, const char *path, struct yk_refusal 
                    "downloaded backup.",
         [OTHER_CODE] = "No box that responds has a copy for this recovery code. Check each "
                        "character, and switch on all boxes. If the code was replaced, try the "
-                       "other one. Boxes with yoke 0.3.0 keep no copy.",
+                       "other one.",
         /* Without the parentheses, Clang 19 warns of a missing comma. */
         [DAMAGED] = ("The recovery code is right, but every copy that was found is damaged or "
                      "forged. Switch on more boxes and try again, or use a downloaded backup.")};

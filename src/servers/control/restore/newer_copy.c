@@ -6,21 +6,17 @@
  * because counters never go back after a wrong clock. */
 #define AHEAD_MAX_S 86400
 
-enum claim { UNREPORTED, IMPLAUSIBLE, PLAUSIBLE }; /* in ascending priority */
-
-static enum claim claim_of(const struct yk_ballot *ballot, json_int_t now_s)
+static bool is_plausible(const struct yk_ballot *ballot, json_int_t now_s)
 {
-    if (ballot->is_copy_unknown) {
-        return UNREPORTED;
-    }
-    return ballot->copy_counter > now_s + AHEAD_MAX_S ? IMPLAUSIBLE : PLAUSIBLE;
+    return ballot->copy_counter <= now_s + AHEAD_MAX_S;
 }
 
 static bool outranks(const struct yk_ballot *a, const struct yk_ballot *b, json_int_t now_s)
 {
-    enum claim left = claim_of(a, now_s), right = claim_of(b, now_s);
-
-    return left != right ? left > right : a->copy_counter > b->copy_counter;
+    if (is_plausible(a, now_s) != is_plausible(b, now_s)) {
+        return is_plausible(a, now_s);
+    }
+    return a->copy_counter > b->copy_counter;
 }
 
 const struct yk_ballot *yk_newer_copy_find(const struct yk_ballot *ballots, size_t count,
@@ -30,7 +26,7 @@ const struct yk_ballot *yk_newer_copy_find(const struct yk_ballot *ballots, size
     const struct yk_ballot *best = NULL;
 
     for (const struct yk_ballot *at = ballots; at < ballots + count; at++) {
-        if ((at->is_copy_unknown || (at->copy_counter > 0 && at->copy_counter > counter)) &&
+        if (at->copy_counter > 0 && at->copy_counter > counter &&
             !yk_list_has(fetched, at->box.id) && (best == NULL || outranks(at, best, now_s))) {
             best = at;
         }
@@ -41,22 +37,21 @@ const struct yk_ballot *yk_newer_copy_find(const struct yk_ballot *ballots, size
 void yk_newer_copy_report(json_t *outcome, const struct yk_ballot *ballot, const char *name,
                           json_int_t now_s)
 {
-    static const char *const texts[] = {
-        [UNREPORTED] = "may have a newer copy of this site; yoke 0.4.0 cannot report that",
-        [IMPLAUSIBLE] = "claims a newer copy of this site, but its date is in the future",
-        [PLAUSIBLE] = "has a newer copy of this site"};
-    enum claim claim = claim_of(ballot, now_s);
+    bool has_date = is_plausible(ballot, now_s);
+    const char *claim = has_date
+                            ? "has a newer copy of this site"
+                            : "claims a newer copy of this site, but its date is in the future";
     const char *earlier = yk_text_of(outcome, "remark");
     char remark[YK_REFUSAL_MAX] = "";
 
     yk_append(remark, sizeof remark, "",
               "%s %s. Continuing erases that copy. To keep it, use the newest recovery code.", name,
-              texts[claim]);
+              claim);
     if (earlier != NULL) {
         yk_append(remark, sizeof remark, " ", "%s", earlier);
     }
-    json_object_update_new(
-        outcome, json_pack("{s:o, s:{s:s, s:o*}}", "remark", yk_text_value(remark), "newer_copy",
-                           "box", ballot->box.id, "time_ms",
-                           claim == PLAUSIBLE ? json_integer(ballot->copy_counter * 1000) : NULL));
+    json_object_update_new(outcome,
+                           json_pack("{s:o, s:{s:s, s:o*}}", "remark", yk_text_value(remark),
+                                     "newer_copy", "box", ballot->box.id, "time_ms",
+                                     has_date ? json_integer(ballot->copy_counter * 1000) : NULL));
 }

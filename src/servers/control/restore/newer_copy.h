@@ -3,7 +3,7 @@
 
 #include "control/restore/vote.h"
 
-/* Returns the ballot of a box whose copy is or may be newer than `counter`, or NULL. The newest
+/* Returns the ballot of a box whose copy is newer than `counter`, or NULL. The newest
  * plausible claim comes first, so that a false one cannot hide it. The list `fetched` has the IDs
  * of boxes whose copies were examined already. */
 const struct yk_ballot *yk_newer_copy_find(const struct yk_ballot *ballots, size_t count,

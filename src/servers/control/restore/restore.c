@@ -26,7 +26,7 @@ struct restore {
     bool is_installed; /* by an earlier attempt, which was then interrupted */
     struct yk_ballot ballots[YK_SEARCH_MAX], winner;
     size_t count; /* of the ballots that were cast */
-    bool has_heard_other_site;
+    bool has_heard_other_site, has_heard_too_old;
     enum yk_vote vote;
     json_t *outcome;
 };
@@ -42,8 +42,7 @@ static struct yk_restore_order read_order(const json_t *object)
                                      .has_stopped = yk_flag_of(object, "stopped"),
                                      .only_checks = yk_flag_of(object, "check"),
                                      .is_automatic = yk_flag_of(object, "automatic"),
-                                     .may_be_alone = yk_flag_of(object, "alone"),
-                                     .may_rekey = yk_flag_of(object, "rekey")};
+                                     .may_be_alone = yk_flag_of(object, "alone")};
 }
 
 /* Without that user, the server cannot run as it either. */
@@ -155,10 +154,12 @@ static void hold_vote(struct restore *restore)
     }
     yk_canvass_ask(restore->ballots, count);
     for (size_t i = 0; i < count; i++) {
-        restore->has_heard_other_site |= restore->ballots[i].kind == YK_BALLOT_OTHER_SITE;
+        const struct yk_ballot *ballot = &restore->ballots[i];
+
+        restore->has_heard_other_site |= ballot->kind == YK_BALLOT_OTHER_SITE;
+        restore->has_heard_too_old |= ballot->kind == YK_BALLOT_TOO_OLD && ballot->may_vote;
     }
     restore->count = yk_ballots_keep_cast(restore->ballots, count);
-    yk_canvass_reunite(restore->ballots, restore->count, &secret);
 
     const struct yk_ballot *own = find_ballot(restore, restore->order.box);
     /* Any host can claim this box's ID, and vote for a site of its own. */
@@ -197,6 +198,12 @@ static bool check_vote(const struct restore *restore, struct yk_refusal *why)
                          "This backup is from another site, or from before this box's key was "
                          "made. Choose a later backup of this site.");
     }
+    if (restore->vote == YK_VOTE_EMPTY && restore->has_heard_too_old) {
+        return yk_refuse(why, YK_EXIT_NO,
+                         "The site's boxes run yoke 0.3.0, which cannot pass on the site key. "
+                         "Write the image of yoke 0.9.0 to this box, and continue the site with "
+                         "that. Then update all boxes.");
+    }
     return restore->vote != YK_VOTE_TIED ||
            yk_refuse(why, YK_EXIT_NO,
                      "The boxes disagree about the site key: %s. Switch on the site's other boxes, "
@@ -205,32 +212,22 @@ static bool check_vote(const struct restore *restore, struct yk_refusal *why)
 }
 
 /* A check returns the question; a restore needs its answer. */
-static bool check_answers(const struct restore *restore, struct yk_refusal *why)
+static bool check_answer(const struct restore *restore, struct yk_refusal *why)
 {
-    const struct yk_restore_order *order = &restore->order;
-    const char *question = "alone";
-
-    if (restore->vote == YK_VOTE_EMPTY && !order->may_be_alone) {
-        yk_refuse(why, YK_EXIT_NO,
-                  "%s Continuing makes a new site key, which is right only if the site had no "
-                  "other box: any other would have to be reset, and lose its uploads.",
-                  restore->has_heard_other_site || restore->count > 0
-                      ? "The boxes on this network do not belong to this backup. It is from "
-                        "another site, or too old. Choose another if you can."
-                      : "No box of this site responds. Switch them on, connect this box to their "
-                        "network, and check again.");
-    } else if (restore->winner.kind == YK_BALLOT_FINGERPRINT && !order->may_rekey) {
-        question = "rekey";
-        yk_refuse(why, YK_EXIT_NO,
-                  "The boxes run yoke 0.3.0, which cannot pass on the site key, so continuing "
-                  "gives them a new one. Switch all boxes on first: one that misses this must be "
-                  "reset. Hosts that are not boxes must then join the site again.");
-    } else {
+    if (restore->vote != YK_VOTE_EMPTY || restore->order.may_be_alone) {
         return true;
     }
+    yk_refuse(why, YK_EXIT_NO,
+              "%s Continuing makes a new site key, which is right only if the site had no "
+              "other box: any other would have to be reset, and lose its uploads.",
+              restore->has_heard_other_site || restore->count > 0
+                  ? "The boxes on this network do not belong to this backup. It is from "
+                    "another site, or too old. Choose another if you can."
+                  : "No box of this site responds. Switch them on, connect this box to their "
+                    "network, and check again.");
     json_object_update_new(restore->outcome,
-                           json_pack("{s:s, s:s}", "question", question, "warning", why->text));
-    return order->only_checks;
+                           json_pack("{s:s, s:s}", "question", "alone", "warning", why->text));
+    return restore->order.only_checks;
 }
 
 static void summarize(const struct restore *restore)
@@ -266,7 +263,7 @@ static bool check_newer_copy(const struct restore *restore, struct yk_refusal *w
     if (holder != NULL) {
         yk_newer_copy_report(restore->outcome, holder, name_of(restore, holder->box.id), now_s);
     }
-    return !restore->order.is_unattended || holder == NULL || holder->is_copy_unknown ||
+    return !restore->order.is_unattended || holder == NULL ||
            yk_refuse(why, YK_EXIT_NO, YK_NEEDS_OWNER,
                      "another box has a copy for a newer recovery code");
 }
@@ -299,6 +296,16 @@ static const char *find_old_box(const struct restore *restore)
     return count == 1 ? silent : NULL;
 }
 
+static void pass_on_key(const struct restore *restore)
+{
+    char token[YK_TOKEN_MAX];
+
+    if (restore->vote == YK_VOTE_WON && !restore->order.is_adopted) {
+        yk_token_write(&restore->winner.token, token);
+        json_object_set_new(restore->outcome, "token", json_string(token));
+    }
+}
+
 static bool revive(struct restore *restore, struct yk_refusal *why)
 {
     const struct yk_restore_order *order = &restore->order;
@@ -318,24 +325,10 @@ static bool revive(struct restore *restore, struct yk_refusal *why)
                                   order->is_adopted ? order->box : find_old_box(restore), why);
 
     json_decref(added);
+    if (good) {
+        pass_on_key(restore);
+    }
     return good;
-}
-
-static bool settle_key(struct restore *restore, struct yk_refusal *why)
-{
-    struct yk_box_key secret = yk_archive_secret(&restore->backup);
-    char token[YK_TOKEN_MAX];
-
-    if (restore->vote == YK_VOTE_EMPTY || restore->order.is_adopted) {
-        return true;
-    }
-    if (restore->winner.kind != YK_BALLOT_TOKEN &&
-        !yk_canvass_rekey(restore->ballots, restore->count, &restore->winner, &secret, why)) {
-        return false;
-    }
-    yk_token_write(&restore->winner.token, token);
-    json_object_set_new(restore->outcome, "token", json_string(token));
-    return true;
 }
 
 static bool run(struct restore *restore, struct yk_refusal *why)
@@ -355,9 +348,11 @@ static bool run(struct restore *restore, struct yk_refusal *why)
     }
     hold_vote(restore);
     summarize(restore);
-    return check_newer_copy(restore, why) && check_vote(restore, why) &&
-           check_answers(restore, why) &&
-           (order->only_checks || (revive(restore, why) && settle_key(restore, why)));
+    if (!check_newer_copy(restore, why) || !check_vote(restore, why) ||
+        !check_answer(restore, why)) {
+        return false;
+    }
+    return order->only_checks || revive(restore, why);
 }
 
 void yk_restore_serve(FILE *in, FILE *out)

@@ -13,7 +13,7 @@
 
 #define LISTEN_TIME (2 * YK_ANN_INTERVAL + YK_SECOND) /* one announcement may be lost */
 #define HEARD_MAX (YK_SEARCH_MAX / 2)                 /* so that a flood leaves room for others */
-#define VISIT_LIMIT_S 70                              /* a report takes up to a minute */
+#define VISIT_LIMIT_S 70                              /* for a box that stalls */
 
 void yk_box_search_add(struct yk_box_search *search, const char *id, const char *address)
 {

@@ -14,7 +14,7 @@ struct yk_restore_order {
     bool is_unattended;          /* the box repairs it by itself */
     bool has_stopped;            /* the server, for a repair that keeps the records */
     bool only_checks, is_automatic;
-    bool may_be_alone, may_rekey; /* the owner's answers */
+    bool may_be_alone; /* the owner's answer */
 };
 
 /* Zeroed, except the first four members. */

@@ -23,23 +23,16 @@ bool yk_ballot_agrees(const struct yk_ballot *ballot, const struct yk_ballot *wi
 {
     const struct yk_token *a = &ballot->token, *b = &winner->token;
 
-    if (ballot->kind != YK_BALLOT_TOKEN || winner->kind != YK_BALLOT_TOKEN) {
-        return ballot->may_vote && strcmp(ballot->fingerprint, winner->fingerprint) == 0;
-    }
     return a->key_size == b->key_size && memcmp(a->key, b->key, a->key_size) == 0 &&
            memcmp(a->group, b->group, sizeof a->group) == 0 && a->port == b->port;
 }
 
-/* Returns 0 for a fingerprint whose key another box has sent, because that one stands for it. */
 static size_t count_votes(const struct yk_ballot *ballots, size_t count,
                           const struct yk_ballot *candidate)
 {
     size_t votes = 0;
 
     for (const struct yk_ballot *at = ballots; at < ballots + count; at++) {
-        if (at->kind > candidate->kind && strcmp(at->fingerprint, candidate->fingerprint) == 0) {
-            return 0;
-        }
         votes += at->may_vote && yk_ballot_agrees(at, candidate);
     }
     return votes;

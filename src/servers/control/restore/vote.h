@@ -5,9 +5,9 @@
 #include "control/restore/search.h"
 
 enum yk_ballot_kind {
-    YK_BALLOT_SILENT,      /* it is off, or did not say which key it has */
-    YK_BALLOT_OTHER_SITE,  /* it has another box key */
-    YK_BALLOT_FINGERPRINT, /* from a box of 0.3.0, which cannot invite */
+    YK_BALLOT_SILENT,     /* it is off, or did not say which key it has */
+    YK_BALLOT_OTHER_SITE, /* it has another box key */
+    YK_BALLOT_TOO_OLD,    /* it runs 0.3.0, which cannot invite */
     YK_BALLOT_TOKEN
 };
 
@@ -22,19 +22,17 @@ struct yk_ballot {
     struct yk_token token;
     bool serves_web_ui;
     json_int_t copy_counter; /* of its sealed copy, unproved; 0: it has none */
-    bool is_copy_unknown;    /* 0.4.0 keeps a copy, but does not report it */
 };
 
 enum yk_vote { YK_VOTE_EMPTY, YK_VOTE_TIED, YK_VOTE_WON };
 
 static inline bool yk_ballot_is_cast(const struct yk_ballot *ballot)
 {
-    return ballot->kind >= YK_BALLOT_FINGERPRINT;
+    return ballot->kind == YK_BALLOT_TOKEN;
 }
 
 /* Moves the first cast ballot of each ID to the front, drops all others, and returns their number. */
 size_t yk_ballots_keep_cast(struct yk_ballot *ballots, size_t count);
-/* True if the box has shown the winner's key. A fingerprint counts only from a box that may vote. */
+/* True if the box has shown the winner's key. */
 bool yk_ballot_agrees(const struct yk_ballot *ballot, const struct yk_ballot *winner);
-/* `winner` has a token, unless no box with that key can invite. */
 enum yk_vote yk_vote_count(const struct yk_ballot *ballots, size_t count, struct yk_ballot *winner);
