@@ -159,6 +159,16 @@ void yk_box_request_clear(struct yk_box_request *request)
     explicit_bzero(request, sizeof *request);
 }
 
+void yk_box_refusal_name_release(struct yk_box_reply *refusal)
+{
+    const char *release = refusal->version[0] != '\0' ? refusal->version : "0.3.0";
+
+    if (refusal->reason == YK_BOX_INVALID && strverscmp(release, YK_VERSION) < 0) {
+        yk_append(refusal->error, sizeof refusal->error, "; ",
+                  "the box runs yoke %s, and may need an update", release);
+    }
+}
+
 bool yk_box_fail(struct yk_box_reply *reply, enum yk_box_reason reason, const char *field,
                  const char *format, ...)
 {

@@ -56,7 +56,7 @@
     X(PUT, "put", CONTENT)                                                                       \
     X(ARRANGE, "arrange", CONTENT)                                                               \
     X(EDIT, "edit", CONTENT)                                                                     \
-    X(TIMES, "times", CONTENT) /* `edit`, with the arguments that 0.3.0 lacks */                 \
+    X(TIMES, "times", CONTENT) /* `edit`, with days, hours and the time zone */                  \
     X(ZONE, "zone", CONTENT)   /* store the site's time zone with every playlist */              \
     X(DELETE, "delete", CONTENT)                                                                 \
     X(THUMBNAIL, "thumbnail", CONTENT)
@@ -102,18 +102,11 @@ struct yk_box_reply {
     char name[YK_CONTENT_NAME_MAX + 1]; /* of an unplayable file, or "" */
     char box[YK_BOX_ID_SIZE];           /* this and the next: hello */
     char mac[YK_BOX_MAC_SIZE];
-    char version[32];              /* hello; since 0.4.0, any refusal */
+    char version[32];              /* hello, and any refusal; 0.3.0 omits it there */
     char link[512];                /* start-site: where the browser goes next */
     json_t *result;                /* management: an object, or NULL */
     struct yk_box_payload payload; /* thumbnail, download */
 };
-
-/* Whether a refusal means "update this box". Only for requests that are new in 0.4.0: older
- * releases refuse them without their version. */
-static inline bool yk_box_is_outdated(const struct yk_box_reply *refusal)
-{
-    return refusal->version[0] == '\0';
-}
 
 const char *yk_box_verb_name(enum yk_box_verb verb);
 const char *yk_box_reason_name(enum yk_box_reason reason);
@@ -129,6 +122,9 @@ bool yk_box_request_send(FILE *out, const struct yk_box_request *request);
 bool yk_box_request_receive(FILE *in, struct yk_box_request *request, struct yk_refusal *why);
 /* Frees arguments and payload, and wipes the rest. */
 void yk_box_request_clear(struct yk_box_request *request);
+
+/* An older box finds a newer argument invalid, so this adds the box's release to such an error. */
+void yk_box_refusal_name_release(struct yk_box_reply *refusal);
 
 /* Sets the reply's error and returns false. `field` may be NULL. */
 __attribute__((format(printf, 4, 5))) bool yk_box_fail(struct yk_box_reply *reply,

@@ -211,6 +211,30 @@ START_TEST(slow_requests_hold_up_only_their_lane)
     ck_assert_str_eq(yk_text_of(bar_wait(scan), "reason"), "interrupted");
 }
 
+START_TEST(an_older_box_that_finds_a_request_invalid_is_named_with_its_release)
+{
+    static const struct {
+        enum yk_box_reason reason;
+        const char *version, *text;
+    } cases[] = {
+        {YK_BOX_INVALID, "0.9.0", "bad; the box runs yoke 0.9.0, and may need an update"},
+        {YK_BOX_INVALID, "", "bad; the box runs yoke 0.3.0, and may need an update"},
+        {YK_BOX_INVALID, YK_VERSION, "bad"},
+        {YK_BOX_INVALID, "100.0.0", "bad"},
+        {YK_BOX_CONFLICT, "0.9.0", "bad"},
+    };
+
+    open_site();
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        uint64_t add = bar_call("root POST /boxes/" BOX "/nodes {'name':'Door'}");
+        struct yk_box_result result = {YK_BOX_REFUSED, {.error = "bad", .reason = cases[i].reason}};
+
+        snprintf(result.reply.version, sizeof result.reply.version, "%s", cases[i].version);
+        end_job(job_count - 1, result);
+        ck_assert_pstr_eq(yk_text_of(bar_wait(add), "text"), cases[i].text);
+    }
+}
+
 START_TEST(changes_are_logged_once_and_without_their_settings)
 {
     open_site();
@@ -370,18 +394,20 @@ END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {a_grant_opens_one_sources_files_and_nothing_else,
-                                  a_source_stays_with_its_box_wherever_that_moves,
-                                  slow_requests_hold_up_only_their_lane,
-                                  changes_are_logged_once_and_without_their_settings,
-                                  a_last_day_ends_in_the_sites_time_zone,
-                                  only_new_members_make_a_request_that_an_old_box_lacks,
-                                  a_deleted_source_leaves_without_an_alert,
-                                  the_devices_of_a_reset_box_leave_without_an_alert,
-                                  a_box_is_forgotten_with_its_last_device,
-                                  one_box_is_updated_at_a_time_and_the_outcome_is_logged,
-                                  after_a_piece_that_missed_its_box_the_next_is_not_answered_early,
-                                  NULL};
+    const TTest *const tests[] = {
+        a_grant_opens_one_sources_files_and_nothing_else,
+        a_source_stays_with_its_box_wherever_that_moves,
+        slow_requests_hold_up_only_their_lane,
+        an_older_box_that_finds_a_request_invalid_is_named_with_its_release,
+        changes_are_logged_once_and_without_their_settings,
+        a_last_day_ends_in_the_sites_time_zone,
+        only_new_members_make_a_request_that_an_old_box_lacks,
+        a_deleted_source_leaves_without_an_alert,
+        the_devices_of_a_reset_box_leave_without_an_alert,
+        a_box_is_forgotten_with_its_last_device,
+        one_box_is_updated_at_a_time_and_the_outcome_is_logged,
+        after_a_piece_that_missed_its_box_the_next_is_not_answered_early,
+        NULL};
 
     return suite_main("control boxes", tests);
 }

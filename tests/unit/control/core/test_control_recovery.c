@@ -10,7 +10,7 @@
 static struct {
     uint64_t job; /* that has not ended; 0: none */
     enum yk_box_verb verb;
-    bool is_outdated, runs_control, lies;
+    bool refuses, runs_control, lies;
     json_int_t counter; /* of its copy */
     unsigned copies;    /* that it has received */
 } box;
@@ -39,10 +39,10 @@ static void end_errand(void)
     results = (struct yk_box_results){.number = box.job};
     box.job = 0;
     *result = (struct yk_box_result){YK_BOX_REFUSED, {.error = "request: not known"}};
-    if (box.verb == YK_BOX_REKEY && !box.is_outdated) {
+    if (box.verb == YK_BOX_REKEY && !box.refuses) {
         *result = (struct yk_box_result){.outcome = YK_BOX_DONE};
     }
-    if (box.verb == YK_BOX_KEEP && !box.is_outdated) {
+    if (box.verb == YK_BOX_KEEP && !box.refuses) {
         *result = (struct yk_box_result){
             YK_BOX_DONE,
             {.result = json_pack("{s:I, s:b}", "previous", box.lies ? INT64_MAX : box.counter,
@@ -285,15 +285,15 @@ END_TEST
 START_TEST(a_site_without_another_holder_is_reminded_to_download_a_backup)
 {
     open_with_box();
-    box.is_outdated = true;
+    box.refuses = true;
     make_code();
     run(5);
     ck_assert_int_eq(yk_integer_of(status(), "holders"), 0);
     ck_assert_str_eq(trace_members(json_object_get(status(), "missing"), "problem"),
-                     "the box's release is too old; update it");
+                     "request: not known");
     ck_assert(yk_flag_of(status(), "needs_backup"));
 
-    box.is_outdated = false;
+    box.refuses = false;
     box.runs_control = true;
     restart();
     ck_assert_int_eq(yk_integer_of(status(), "holders"), 1);
@@ -305,7 +305,7 @@ START_TEST(a_site_without_another_holder_is_reminded_to_download_a_backup)
 }
 END_TEST
 
-START_TEST(a_box_of_0_3_0_keeps_its_old_key_and_is_named_until_it_is_updated)
+START_TEST(a_box_that_refuses_its_new_key_keeps_the_old_one_and_is_named)
 {
     static const char old[] = "5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a5a";
 
@@ -314,7 +314,7 @@ START_TEST(a_box_of_0_3_0_keeps_its_old_key_and_is_named_until_it_is_updated)
     json_object_set_new(on_disk("box_nodes"), "tv-1", json_pack("{s:s}", "box", BOX));
     restart();
     make_code();
-    box.is_outdated = true;
+    box.refuses = true;
     for (int press = 0; press < 2; press++) {
         CALL("boss POST /key-rotation {'lost':true}", press == 0 ? "ok" : "409 in-use");
         run(5);
@@ -322,14 +322,13 @@ START_TEST(a_box_of_0_3_0_keeps_its_old_key_and_is_named_until_it_is_updated)
         const json_t *boxes = trace_get("boss GET /state", "boxes");
 
         ck_assert_str_eq(
-            yk_text_of(json_array_get(json_object_get(boxes, "adopted"), 0), "unlocked"),
-            "outdated");
+            yk_text_of(json_array_get(json_object_get(boxes, "adopted"), 0), "unlocked"), "failed");
         ck_assert_str_eq(yk_text_of(json_object_get(boxes, "key_rotation"), "state"), "failed");
         ck_assert_str_eq(yk_text_of(status(), "state"), "discarded");
         ck_assert_str_eq(yk_box_old_secret(bar.control, BOX).hex, old);
         ck_assert_str_ne(yk_boxes_secret(bar.control).hex, old);
     }
-    box.is_outdated = false;
+    box.refuses = false;
     restart();
     ck_assert_str_eq(yk_box_old_secret(bar.control, BOX).hex, "");
 }
@@ -346,7 +345,7 @@ int main(void)
         no_pending_copy_gets_a_higher_counter_than_a_download,
         the_counter_passes_that_of_a_newer_copy_and_no_box_can_exhaust_it,
         a_site_without_another_holder_is_reminded_to_download_a_backup,
-        a_box_of_0_3_0_keeps_its_old_key_and_is_named_until_it_is_updated,
+        a_box_that_refuses_its_new_key_keeps_the_old_one_and_is_named,
         NULL,
     };
 

@@ -42,8 +42,9 @@ static void reply(struct fake_box *box)
     results.peers[0] =
         box->state == CURRENT
             ? (struct yk_box_result){YK_BOX_DONE, {.result = result}}
-            : (struct yk_box_result){box->state == OLD ? YK_BOX_REFUSED : YK_BOX_UNREACHABLE,
-                                     {.error = "any text"}};
+            : (struct yk_box_result){
+                  box->state == OLD ? YK_BOX_REFUSED : YK_BOX_UNREACHABLE,
+                  {.error = "any text", .reason = YK_BOX_INVALID, .version = "0.9.0"}};
     box->job = 0;
     bar_step((struct yk_control_input){.kind = YK_CONTROL_BOX_RESULTS, .as.box_results = &results});
     json_decref(result);
@@ -136,18 +137,18 @@ START_TEST(boxes_that_are_off_starve_no_other)
     ANSWER(ticket, "ok");
 }
 
-START_TEST(an_old_box_is_left_alone_and_named)
+START_TEST(a_box_that_refuses_is_asked_less_often_and_named)
 {
     open_site((struct fake_box){.is_first = true}, (struct fake_box){.state = OLD});
     pass(120);
-    ck_assert_uint_eq(boxes[1].requests, 1);
+    ck_assert_uint_eq(boxes[1].requests, 6); /* after pauses of 2, 6, 14, 30 and 62 s */
 
     uint64_t ticket = press(0);
 
     ANSWER(ticket, "ok");
     ck_assert_pstr_eq(
         yk_text_of(json_array_get(json_object_get(bar_wait(ticket), "boxes"), 1), "problem"),
-        "the box's release is too old; update it");
+        "any text; the box runs yoke 0.9.0, and may need an update");
 }
 
 START_TEST(no_box_gets_a_time_that_the_server_cannot_take)
@@ -196,7 +197,7 @@ int main(void)
 {
     const TTest *const tests[] = {an_errand_is_repeated_until_the_box_replies,
                                   boxes_that_are_off_starve_no_other,
-                                  an_old_box_is_left_alone_and_named,
+                                  a_box_that_refuses_is_asked_less_often_and_named,
                                   no_box_gets_a_time_that_the_server_cannot_take,
                                   a_restored_time_yields_only_to_a_plausible_clock,
                                   a_restored_time_raises_an_alert_that_names_the_button,

@@ -133,7 +133,7 @@ static bool add_until(struct yk_call *call, json_t *arguments)
     return true;
 }
 
-/* A box of 0.3.0 knows only `edit` as it was, and asks for an update if it gets `times`. */
+/* Makes an `edit` that depends on the site's time zone a `times`. */
 static bool add_zone(struct yk_call *call, json_t *arguments)
 {
     if (json_object_get(arguments, "first_day") == NULL &&

@@ -189,7 +189,7 @@ static enum yk_errand_outcome outcome_of(const struct yk_box_result *result)
     if (result->outcome != YK_BOX_REFUSED) {
         return result->outcome == YK_BOX_DONE ? YK_ERRAND_DONE : YK_ERRAND_SILENT;
     }
-    return yk_box_is_outdated(&result->reply) ? YK_ERRAND_OUTDATED : YK_ERRAND_REFUSED;
+    return YK_ERRAND_REFUSED;
 }
 
 void yk_box_errands_job_ended(struct yk_control *control, const struct yk_box_results *results)
@@ -202,19 +202,19 @@ void yk_box_errands_job_ended(struct yk_control *control, const struct yk_box_re
     struct yk_box_result result = results->peers[0];
     enum yk_errand_outcome outcome =
         results->problem[0] != 0 ? YK_ERRAND_REFUSED : outcome_of(&result);
-    const char *problem =
-        outcome == YK_ERRAND_SILENT     ? "the box does not respond; check its power and network"
-        : outcome == YK_ERRAND_OUTDATED ? "the box's release is too old; update it"
-                                        : results->problem;
+    const char *problem = outcome == YK_ERRAND_SILENT
+                              ? "the box does not respond; check its power and network"
+                              : results->problem;
 
     if (problem[0] != 0) {
         snprintf(result.reply.error, sizeof result.reply.error, "%s", problem);
+    } else if (outcome == YK_ERRAND_REFUSED) {
+        yk_box_refusal_name_release(&result.reply);
     }
     box->responds = outcome != YK_ERRAND_SILENT;
     attempt->pause =
-        outcome == YK_ERRAND_DONE ? 0
-        : outcome == YK_ERRAND_OUTDATED
-            ? REFUSED_PAUSE_MAX
+        outcome == YK_ERRAND_DONE
+            ? 0
             : yk_earlier(2 * attempt->pause + PAUSE_MIN,
                          outcome == YK_ERRAND_SILENT ? SILENT_PAUSE_MAX : REFUSED_PAUSE_MAX);
     if (outcome != YK_ERRAND_DONE) {

@@ -10,9 +10,8 @@
 
 enum yk_errand_outcome {
     YK_ERRAND_DONE,
-    YK_ERRAND_SILENT,   /* the box is off or has another key; it may have executed the request */
-    YK_ERRAND_OUTDATED, /* its release does not know the request */
-    YK_ERRAND_REFUSED   /* by the box, or by this server before it was sent */
+    YK_ERRAND_SILENT, /* the box is off or has another key; it may have executed the request */
+    YK_ERRAND_REFUSED /* by the box, or by this server before it was sent */
 };
 
 struct yk_box_errand {

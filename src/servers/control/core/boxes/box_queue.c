@@ -394,11 +394,14 @@ void yk_box_queue_job_ended(struct yk_control *control, const struct yk_box_resu
     } else if (result->outcome == YK_BOX_DONE) {
         succeed(control, order, reply);
     } else if (result->outcome == YK_BOX_REFUSED) {
+        struct yk_box_reply refusal = *reply;
+
+        yk_box_refusal_name_release(&refusal);
         if (reply->name[0] != 0) { /* for the log: a piece has only its file's ID */
             json_object_set_new(order->job.request.arguments, "name", yk_text_value(reply->name));
         }
         refuse(control, order, yk_box_reason_name(reply->reason),
-               reply->field[0] != 0 ? reply->field : NULL, reply->error);
+               reply->field[0] != 0 ? reply->field : NULL, refusal.error);
     } else {
         refuse_offline(control, order, result);
     }

@@ -117,14 +117,6 @@ static bool prepare(struct yk_control *control, struct yk_box_job *job)
     return false;
 }
 
-/* A box of 0.4.0 mistakes a type that it does not know for a node that was made in a shell. */
-static const char *cause_of(const struct yk_heir *heir, const struct yk_box_reply *refusal)
-{
-    return yk_text_is(heir->type, "browser_screen") && yk_text_is(refusal->version, "0.4.0")
-               ? "this box is too old for browser screens; update it, then try again"
-               : refusal->error;
-}
-
 static void ended(struct yk_control *control, const struct yk_box_job *job,
                   enum yk_errand_outcome outcome, const struct yk_box_reply *reply)
 {
@@ -144,7 +136,7 @@ static void ended(struct yk_control *control, const struct yk_box_job *job,
                heir.state != YK_HEIR_QUEUED || !yk_text_is(heir.box, job->request.box)) {
         return;
     } else if (outcome == YK_ERRAND_REFUSED) {
-        fail(control, &heir, cause_of(&heir, reply));
+        fail(control, &heir, reply->error);
     } else {
         yk_heir_set(control, &heir, YK_HEIR_QUEUED, reply->error);
         return;

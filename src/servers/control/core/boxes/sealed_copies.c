@@ -114,8 +114,7 @@ static void ended(struct yk_control *control, const struct yk_box_job *job,
     }
     json_object_set_new(holder, "problem",
                         yk_text_value(outcome != YK_ERRAND_DONE ? reply->error : NULL));
-    json_object_set(holder, "is_unable",
-                    json_boolean(outcome == YK_ERRAND_OUTDATED || outcome == YK_ERRAND_REFUSED));
+    json_object_set(holder, "is_unable", json_boolean(outcome == YK_ERRAND_REFUSED));
     yk_record_show(control, YK_BOX_DISCOVERY, YK_BOX_DISCOVERY_RECORD);
 }
 

@@ -31,7 +31,7 @@ struct box_clock {
     bool was_recommissioned;
     yk_time asked_at;
 
-    bool is_heard, is_outdated;   /* at the last attempt */
+    bool is_heard;                /* at the last attempt */
     char problem[YK_REFUSAL_MAX]; /* why that failed, or "" */
     bool is_first, is_restored;   /* from the last reply, as are the next two */
     int64_t zero_s;               /* see time_now */
@@ -199,7 +199,6 @@ static void ended(struct yk_control *control, const struct yk_box_job *job,
     struct box_clock *box = find_or_add(control, job->request.box);
 
     box->is_heard = outcome == YK_ERRAND_DONE;
-    box->is_outdated = outcome == YK_ERRAND_OUTDATED;
     snprintf(box->problem, sizeof box->problem, "%s", reply->error);
     if (box->is_heard) {
         read_result(control, box, job->addresses[0], reply->result);
