@@ -13,13 +13,11 @@ DETAIL = (
     "sending {} at 60 frames per second instead of 1920x1080 at 60, because the source's host is too slow; "
     "run fewer sources or programs on it"
 )
-# What a form sends if nobody touches it, after each of these boxes was chosen.
+# What a form sends if nobody touches it.
 UNTOUCHED = """
     const fields = NODE_TYPES.capture.fields(arguments[0]);
-    return [true, undefined, true].map((can_auto_size) => {
-      fields.offer({can_auto_size, capture_devices: [], sound_inputs: [], nodes: []});
-      return fields.read();
-    });"""
+    fields.offer({capture_devices: [], sound_inputs: [], nodes: []});
+    return fields.read();"""
 # The sound that a form sends for a card with sound, for one without, and for the first again; then after a refresh.
 SOUNDS = """
     const [type, stored, chosen] = arguments;
@@ -40,7 +38,7 @@ SOUNDS = """
 LOW_DELAY = """
     const [type, stored] = arguments;
     const fields = NODE_TYPES[type].fields(stored), control = (member) => fields.root.querySelector(`[data-member="${member}"]`);
-    fields.offer({can_low_delay: true, capture_devices: [], sound_inputs: [{id: "mic", name: "Mic"}], nodes: [{id: "pc-input"}]});
+    fields.offer({capture_devices: [], sound_inputs: [{id: "mic", name: "Mic"}], nodes: [{id: "pc-input"}]});
     Object.assign(control("sound_input"), {value: "mic"}).dispatchEvent(new Event("change"));
     const sent = [control("low_delay").checked, fields.read().low_delay];
     control("low_delay").click();
@@ -55,12 +53,12 @@ def try_and_save(admin, action, answer):
 
 def check_defaults(admin):
     for stored, sent in (
-        ({}, [{"size": "auto"}, {}, {"size": "auto"}]),
-        ({"type": "capture"}, [{}, {}, {}]),
-        ({"type": "capture", "size": "640x360", "frame_rate": 59.94}, [{}, {}, {}]),
-        ({"type": "capture", "size": "auto", "frame_rate": 50}, [{}, {"size": None}, {}]),
+        ({}, {"size": "auto"}),
+        ({"type": "capture"}, {}),
+        ({"type": "capture", "size": "640x360", "frame_rate": 59.94}, {}),
+        ({"type": "capture", "size": "auto", "frame_rate": 50}, {}),
     ):
-        equal(admin.run(UNTOUCHED, stored), sent, f"the request for {stored} to a current, an old and a current box")
+        equal(admin.run(UNTOUCHED, stored), sent, f"the request for {stored}")
 
 
 def check_the_proposed_sound(admin):

@@ -227,12 +227,6 @@ def test_a_file_is_paused_and_resumed(lab: Lab) -> None:
         admin.does("[aria-label='Play lunch.png']", answer="Resumed lunch.png")
         equal(menu.stored("plays_now"), [True, True], "the files that play")
 
-        admin.run("""const send = fetch; fetch = async (...request) => {
-          const response = await send(...request), isList = request[0].endsWith("/files");
-          return isList ? new Response((await response.text()).replaceAll('"paused"', '"other"'), response) : response;
-        }""")
-        admin.wait("no switches for an older box", lambda: len(admin.texts(".file .switch[hidden]")) == 2)
-
 
 def test_an_admin_uploads_files_and_lets_staff_manage_them(lab: Lab) -> None:
     menu = Menu(lab)

@@ -95,9 +95,7 @@ def test_a_desk_is_one_tile_that_names_its_computer(lab: Lab) -> None:
         admin.wait_text(f"{THIRD}[data-tone=amber] .mark-warning", "USB: Offline")
         venue.crowd.stop("booking-pc")
         admin.wait_text(f"{FIRST}[data-tone=red] .mark-desk", "Booking PC")
-        admin.switch(
-            "payroll", "office-desk-1", answer="cannot decrypt Payroll without yoke's own player, 0.3.0 or later"
-        )
+        admin.switch("payroll", "office-desk-1", answer="cannot decrypt Payroll without yoke's own player")
         equal(
             admin.run(
                 "const e = document.querySelector('.toast small'); return [e.scrollWidth "

@@ -107,9 +107,7 @@ def test_the_list_keeps_still_and_a_panel_explains_a_fault(lab):
         venue.crowd.update(screen, can=CAN)
     sites.show(venue, racing="bar-tv-[12]", news="bar-tv-10")
     with venue.page("admin", "admin") as admin:
-        for part in ("screens", "sources", "displays", "previews"):
-            admin.run("location.hash = arguments[0]", f"setup/{part}")
-            admin.wait(f"that {part} has moved", lambda: admin.run("return location.hash") == "#devices")
+        admin.tab("devices")
         check_order(venue, admin)
         check_search(venue, admin)
         check_cause(admin)

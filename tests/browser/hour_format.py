@@ -59,7 +59,7 @@ def test_times_follow_the_browser_and_editors_name_the_first_run(lab: Lab) -> No
         admin.tab("log")
         admin.wait_text("#tab-log", "Close")
         equal({text[-2:] for text in admin.texts("td[data-title=Time]")} - {"AM", "PM"}, set(), "the log's times")
-        admin.run("location.hash = 'salvos/schedules'")
+        admin.run("location.hash = 'schedules'")
         admin.wait_text("#schedules", "Open Daily, 12:05 PM")
         today = datetime.date.fromisoformat(admin.run("return schedulesTab.week.today"))
         friday = today + datetime.timedelta(days=14 + 4 - today.weekday())

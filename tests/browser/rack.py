@@ -75,7 +75,7 @@ def check_undecodable_sources(bar: Bar, admin: Person) -> None:
         "the preset's screens",
     )
     open_device(admin, "lobby")
-    admin.wait_text("[data-field=Fallback]", "Needs upgrade")
+    admin.wait_text("[data-field=Fallback]", "Not supported")
     bar.venue.crowd.update("lobby", can=["fallback"])
     admin.find(field("Fallback"))
     equal(

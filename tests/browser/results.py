@@ -68,7 +68,12 @@ def check_many_reasons(venue: Venue, admin: Person) -> None:
     admin.does("Select all in Bar", "Mute", answer="1 of 5 changed")
     admin.audit("four reasons", axe=False)
     admin.press(".toast-words")
-    for reason in ("TV 2: offline", "TV 3: locked by Marc", "TV 4: needs an upgrade", "TV 5: does not support mute"):
+    for reason in (
+        "TV 2: offline",
+        "TV 3: locked by Marc",
+        "TV 4: does not support settings",
+        "TV 5: does not support mute",
+    ):
         admin.wait_text("dialog", reason)
     admin.keys("Escape")
 

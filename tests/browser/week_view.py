@@ -173,7 +173,7 @@ def test_a_week_is_planned_in_the_sites_time_zone(lab: Lab) -> None:
     venue = open_venue(lab)
     with venue.page("admin", "admin") as admin:
         admin.devtools("Emulation.setTimezoneOverride", timezoneId="America/Los_Angeles")
-        admin.run("location.hash = 'salvos/schedules'")
+        admin.run("location.hash = 'schedules'")
         admin.wait_text("#hint", "Nothing runs in this week")
         today = datetime.date.fromisoformat(admin.run("return schedulesTab.week.today"))
         press(admin, "Next week", "Next week")

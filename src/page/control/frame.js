@@ -242,7 +242,6 @@ function renderTab(tab) {
 function renderFrame() {
   frame.isDue = false;
   endBatch();
-  followRedirect();
   const signsIn = model.status === "signed-out" && (!model.me || frame.wantsSignIn);
   const tabs = model.me && !signsIn ? allowedTabs() : [];
   const wanted = tabs.find((tab) => "#" + tab.id === location.hash.split("/")[0]) || tabs[0] || null;

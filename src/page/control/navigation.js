@@ -36,24 +36,6 @@ const STAFF_TABS = ["screens", "content"];
  * @property {(ids: string[]) => void} [goToScreens] opens the tab with these screens selected
  */
 
-/** @type {Map<string, string>} */
-const redirects = new Map();
-
-/**
- * Keeps an old address working. Both are without "#".
- * @param {string} from
- * @param {string} to
- */
-function redirect(from, to) {
-  redirects.set("#" + from, "#" + to);
-}
-
-function followRedirect() {
-  if (redirects.has(location.hash)) {
-    history.replaceState(null, "", redirects.get(location.hash));
-  }
-}
-
 /** The decoded text after "#tab/". */
 function addressPart() {
   const part = location.hash.split("/").slice(1).join("/");

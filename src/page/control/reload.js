@@ -28,7 +28,7 @@
   async function compareWithServer() {
     try {
       const response = await fetch("page.checksum", { cache: "no-store" });
-      const checksum = response.ok ? await response.text() : response.status === 404 ? "none" : ownChecksum; // 0.3.0 has none
+      const checksum = response.ok ? await response.text() : ownChecksum;
       ownChecksum ??= checksum;
       if (checksum !== ownChecksum) {
         reloadWhenIdle();

@@ -48,12 +48,10 @@ const canSet = (screen, key) => screen.can.includes(key);
  * @param {SettingKey} [key]
  */
 const unsupportedLabel = (screens, key) =>
-  screens.every((screen) => screen.can.length === 0)
-    ? "Needs upgrade"
-    : key === "volume" &&
-        screens.every(({ device, faults }) => device && faults.every((code) => MODEL_WARNINGS.includes(code)))
-      ? "Not enabled"
-      : "Not supported";
+  key === "volume" &&
+  screens.every(({ device, faults }) => device && faults.every((code) => MODEL_WARNINGS.includes(code)))
+    ? "Not enabled"
+    : "Not supported";
 
 /** @param {string | null} bezel such as "12,20", per mille of width and height */
 const bezelPercents = (bezel) => (bezel ?? "0,0").split(",").map((perMille) => Number(perMille) / 10);

@@ -181,7 +181,7 @@ const plainRemedy = (source) =>
 /** @type {(screen: ScreenView | undefined, source: Device) => string} */
 const cannotDecryptText = (screen, source) => `cannot decrypt ${sourceName(source.id)} ` + (screen?.decodes?.includes("browser")
   ? `in a browser; ${encryptionRemedy(source, ENCRYPTIONS.site, "--reset encrypt")}`
-  : `without yoke's own player, 0.3.0 or later; for another player, ${plainRemedy(source)}`);
+  : `without yoke's own player; for another player, ${plainRemedy(source)}`);
 
 // Why a line of a switch did not go, or null when it went.
 function refusalText(line) {
@@ -221,7 +221,7 @@ function refusalText(line) {
   case "wall":
     return wallRefusalText(line);
   case "upgrade":
-    return "needs an upgrade for settings";
+    return "does not support settings";
   case "superseded":
     if (isSettingResult(line)) {
       return "overridden by a later change";

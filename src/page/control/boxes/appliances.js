@@ -110,12 +110,8 @@ const boxAppliances = (() => {
       return { ...answer, field: (lacksChannel ? row.channel : row?.name)?.dataset.member };
     }
     const rooms = await assignRooms(rows, idsOf(answer.imported));
-    const lacksMode = mode.value && answer.imported.some((/** @type {BoxNode} */ node) => node.mode !== mode.value);
-    const remaining = [
-      rooms.error && `Set their rooms under Devices. ${sentence(rooms.text)}`,
-      lacksMode && "To set their switching mode, update the box and import them again.",
-    ].filter(Boolean);
-    say("Imported " + count(rows.length, "appliance"), remaining.join(" "), remaining.length > 0 ? "bad" : "good");
+    const remaining = rooms.error ? `Set their rooms under Devices. ${sentence(rooms.text)}` : "";
+    say("Imported " + count(rows.length, "appliance"), remaining, rooms.error ? "bad" : "good");
     rows.forEach(({ appliance }) => drafts.delete(appliance.mac ?? appliance.host));
     boxPanel.reload();
     return answer;
@@ -226,16 +222,7 @@ const boxAppliances = (() => {
   }
 
   /** @type {(id: string) => Promise<FormAnswer>} */
-  async function enableWall(id) {
-    const { box } = model.screens.get(id);
-    const description = await askBox("GET", box);
-    if (description.error) {
-      return description;
-    }
-    return description.nodes.some((/** @type {BoxNode} */ node) => node.id === id && "video_wall" in node)
-      ? askBox("PUT", box, pathOf("nodes", id), { video_wall: true })
-      : pageError(`${screenName(box)} is too old for this; update it under Devices`);
-  }
+  const enableWall = (id) => askBox("PUT", model.screens.get(id).box, pathOf("nodes", id), { video_wall: true });
 
   /**
    * Asks first, because a receiver may be part of a wall that was made without yoke.

@@ -13,8 +13,9 @@ const boxNodes = (() => {
       return sentence(box.text);
     }
     if (type === NODE_TYPES.browser_screen) {
-      const remedy = "has_gateway" in box ? "Install the package yoke-gateway on it" : "Update it";
-      return box.has_gateway ? "" : `This box cannot run browser screens. ${remedy}, or choose another box.`;
+      return box.has_gateway
+        ? ""
+        : "This box cannot run browser screens. Install the package yoke-gateway on it, or choose another box.";
     }
     if (type === NODE_TYPES.computer && !box.has_usb_controller) {
       return "This box has no USB device port, so it cannot act as a keyboard. Choose another box.";
@@ -129,9 +130,7 @@ const boxNodes = (() => {
         if (!answer.error) {
           fields.added?.({ id: answer.node, name: node.name }, answer.link);
         }
-        // An old box only lists the types that it knows.
-        const obstacle = answer.field === "type" && obstacleText(type, await askBox("GET", box.value));
-        return obstacle ? { ...answer, text: obstacle } : answer;
+        return answer;
       },
     });
     dialog.addEventListener("submit", () => setText(check.firstElementChild, "")); // the response replaces the warning
@@ -147,8 +146,7 @@ const boxNodes = (() => {
         ? "This source was set aside when the disk was moved or copied. It becomes a new source, with its login."
         : "These files were uploaded before the disk was moved or copied. They become a new source.",
     );
-    const { size, frame_rate, seconds, zoom, allow, time_zone, language, show_as_is } = kept;
-    const type = kept.kept_type ?? (kept.host ? "stream" : "files"); // a box of 0.3.0 does not say
+    const { kept_type: type, size, frame_rate, seconds, zoom, allow, time_zone, language, show_as_is } = kept;
     const typed = type === "page" ? { type, seconds, zoom, allow, time_zone, language, show_as_is } : { type };
     /** @type {HTMLDialogElement} */
     const dialog = openBoxDialog(

@@ -162,10 +162,9 @@ const NODE_TYPES = (() => {
     };
     url?.addEventListener("input", update);
     update();
-    setHidden(root, true);
+    setHidden(root, stored.tuner === "command");
     return {
       root,
-      offer: (box) => setHidden(root, !box.can_tune || stored.tuner === "command"),
       read: () => ({
         ...all.read(),
         ...(url?.value &&
@@ -214,27 +213,15 @@ const NODE_TYPES = (() => {
       text(stored, "program", "Program", { type: "number", placeholder: "First with video" }),
       text(stored, "language", "Audio language", { placeholder: "Optional, such as en" }),
     );
-    const outdated = note("This box is too old for multicast addresses. Update it, or choose another box.");
-    const all = rows(address, relayed, selection, outdated, tuner(stored, address.control));
-    let isOutdated = false;
+    const all = rows(address, relayed, selection, tuner(stored, address.control));
     const update = () => {
       const isMulticast = MULTICAST.test(address.control.value.trim() || (stored.host ?? ""));
       setHidden(relayed.root, isMulticast);
-      setHidden(selection.root, !isMulticast || isOutdated);
-      setHidden(outdated.root, !isMulticast || !isOutdated);
+      setHidden(selection.root, !isMulticast);
     };
     address.control.addEventListener("input", update);
     update();
-    return {
-      ...all,
-      offer(/** @type {BoxDescription} */ box) {
-        isOutdated = !box.can_multicast;
-        all.offer(box);
-        update();
-      },
-      isMulticast: () => Boolean(relayed.root.hidden),
-      trust: address.trust,
-    };
+    return { ...all, isMulticast: () => Boolean(relayed.root.hidden), trust: address.trust };
   }
 
   /** @param {Stored} stored */
@@ -258,7 +245,6 @@ const NODE_TYPES = (() => {
     }
     const language = text(stored, "language", "Language", { placeholder: "en-US" });
     const asIs = flag(stored, "show_as_is", "Show as is: do not check for login forms, failed frames or slow scripts");
-    const outdated = note("Update this box to set a page's language, or to trust a private certificate.");
     const all = rows(
       address,
       login,
@@ -272,19 +258,8 @@ const NODE_TYPES = (() => {
         placeholder: "Optional, such as 10.0.5.9:8086",
       }),
       asIs,
-      outdated,
     );
-    setHidden(outdated.root, true);
-    return {
-      ...all,
-      trust: address.trust,
-      offer(/** @type {BoxDescription} */ box) {
-        all.offer(box);
-        setHidden(language.root, !box.can_page_language);
-        setHidden(asIs.root, !box.can_show_as_is);
-        setHidden(outdated.root, Boolean(box.can_page_language));
-      },
-    };
+    return { ...all, trust: address.trust };
   }
 
   /** @param {Stored} stored */
@@ -292,7 +267,7 @@ const NODE_TYPES = (() => {
     row(text(stored, "seconds", "Seconds per image", { type: "number", placeholder: "10" }), size(stored));
 
   /**
-   * A capture card's size and rate. A new source gets "auto" if its box supports that.
+   * A capture card's size and rate. A new source gets "auto".
    * @param {Stored} stored
    * @returns {NodeFields}
    */
@@ -305,27 +280,18 @@ const NODE_TYPES = (() => {
       () => [["", "Automatic"], ...RATES],
       " per second",
     );
-    const outdated = note("Update this box to send the input at its own size and frame rate.");
-    const all = rows(row(field(stored, "size", "Picture size", select), rate), outdated);
+    const all = row(field(stored, "size", "Picture size", select), rate);
     const standard = stored.has_own_size ? "Own size" : "Default (720p)";
-    let wanted = stored.type ? (stored.size ?? "") : "auto";
     const nameRate = () =>
       setText(rate.control.firstElementChild, select.value === "auto" ? "Automatic" : "Default (30)");
-    select.addEventListener("change", () => {
-      wanted = select.value;
-      nameRate();
-    });
-    setHidden(outdated.root, true);
+    setOptions(select, withStored([["auto", "Automatic"], ["", standard], ...SIZES], [stored.size], ""));
+    select.value = stored.type ? (stored.size ?? "") : "auto";
+    select.addEventListener("change", nameRate);
     return {
       root: all.root,
       offer(box) {
-        const sizes = withStored([["auto", "Automatic"], ["", standard], ...SIZES], [stored.size], "");
-        setOptions(select, box.can_auto_size ? sizes : sizes.slice(1));
-        select.value = wanted === "auto" && !box.can_auto_size ? "" : wanted;
         rate.offer(box);
         nameRate();
-        setHidden(rate.root, !box.can_auto_size);
-        setHidden(outdated.root, Boolean(box.can_auto_size));
       },
       read() {
         const values = all.read();
@@ -365,14 +331,13 @@ const NODE_TYPES = (() => {
       if (!isChosen && hasSound()) {
         sound.control.value = "auto";
       }
-      setHidden(lowDelay.root, !box.can_low_delay);
       followSound();
     };
     card.control.addEventListener("change", () => offer(offered));
     sound.control.addEventListener("change", () => (isChosen = true));
     sound.control.addEventListener("change", followSound);
     const all = rows(sound, lowDelay);
-    const statesLowDelay = () => sound.read().sound_input && !lowDelay.root.hidden; // its default depends on the source
+    const statesLowDelay = () => sound.read().sound_input; // its default depends on the source
     return {
       ...all,
       offer,
@@ -472,15 +437,10 @@ const NODE_TYPES = (() => {
     };
   }
 
-  /**
-   * A box that lists no `power_id` has only PJLink, and no check.
-   * @param {Stored} stored
-   */
+  /** @param {Stored} stored */
   function displayControl(stored) {
-    const isCurrent = "power_id" in stored;
     const isOffered = (/** @type {string} */ id) =>
-      id === stored.power ||
-      ({ other: false, none: true, pjlink: true, cec: stored.type === "screen" }[id] ?? isCurrent);
+      id === stored.power || ({ other: false, cec: stored.type === "screen" }[id] ?? true);
     const power = choice(stored, "power", "Display control", (box) =>
       Object.keys(DISPLAY_CONTROLS)
         .filter(isOffered)
@@ -511,7 +471,7 @@ const NODE_TYPES = (() => {
           flag({}, "power_test", "Check that it switches off and on"),
           note("The display goes dark for about a minute. It needs network standby to wake up."),
         ),
-        isCurrent ? ["pjlink", ...signage] : [],
+        ["pjlink", ...signage],
       ],
     ];
     const show = () => {

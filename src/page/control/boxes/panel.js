@@ -27,9 +27,7 @@ const boxPanel = (() => {
       return;
     }
     const node = shownNode(description);
-    if (node?.type === "appliance" && !("mode" in node)) {
-      say("Cannot change " + deviceName(device), `Update ${screenName(box)} first.`, "bad");
-    } else if (node && nodeTypeOf(node).fields) {
+    if (node && nodeTypeOf(node).fields) {
       boxNodes.change(box, description, node, focusedMember);
     } else {
       say(

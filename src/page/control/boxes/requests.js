@@ -5,8 +5,8 @@
  * @typedef {{id: string, name: string, has_sound?: boolean}} BoxHardware
  * @typedef {{id: string, name: string, type: string, revision: string} & Record<string, any>} BoxNode with the settings of its type
  * @typedef {FormAnswer & {version: string, free_bytes: number, total_bytes: number, can_encode: boolean, has_cec: boolean, has_usb_controller: boolean, nodes: BoxNode[], image?: BoxImage,
- *   host_name?: string, mac?: string, runs_control?: boolean, can_tune?: boolean, can_multicast?: boolean, browser_built?: string | null,
- *   can_auto_size?: boolean, can_page_language?: boolean, can_show_as_is?: boolean, can_low_delay?: boolean, can_present?: boolean, has_gateway?: boolean} & Record<"capture_devices" | "sound_inputs" | "sound_outputs" | "usb_devices", BoxHardware[]>} BoxDescription
+ *   host_name?: string, mac?: string, runs_control?: boolean, browser_built?: string | null,
+ *   can_present?: boolean, has_gateway?: boolean} & Record<"capture_devices" | "sound_inputs" | "sound_outputs" | "usb_devices", BoxHardware[]>} BoxDescription
  */
 
 const BOX_LIMIT_MS = 250 * 1000; // the server responds within 4 minutes

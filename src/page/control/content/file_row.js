@@ -42,22 +42,14 @@ const fileRow = (() => {
   }
 
   /**
-   * The browser fetches it, because a video may not fit into memory. A box that lists no lost files is too old.
+   * The browser fetches it, because a video may not fit into memory.
    * @type {(playlist: Playlist, file: ContentFile) => void}
    */
   function download(playlist, file) {
-    if (playlist.listing.lost) {
-      Object.assign(make("a"), {
-        href: "api/v1" + contentPath(playlist.sourceId, "files", file.id, "download"),
-        download: file.name,
-      }).click();
-    } else {
-      say(
-        "Cannot download " + nameText(file.name),
-        "The box's version is too old. An admin can update it under Devices.",
-        "bad",
-      );
-    }
+    Object.assign(make("a"), {
+      href: "api/v1" + contentPath(playlist.sourceId, "files", file.id, "download"),
+      download: file.name,
+    }).click();
   }
 
   /** @type {(playlist: Playlist, file: ContentFile) => HTMLElement} */
@@ -142,11 +134,10 @@ const fileRow = (() => {
       setAttribute(
         row,
         "data-day",
-        file.expired ? "past" : !playsNow(file) ? "later" : lines.length > 0 ? "set" : null,
+        file.expired ? "past" : !file.plays_now ? "later" : lines.length > 0 ? "set" : null,
       );
       row.file = file;
     }
-    setHidden(plays, file.paused === undefined); // a box of 0.5.0 cannot pause
     setField(plays, !file.paused);
     if (input) {
       setField(input, String(playlist.secondsOf(file) ?? ""));

@@ -32,7 +32,9 @@ const contentPanel = (() => {
 
   /** @param {Playlist} playlist */
   function loopText(playlist) {
-    const times = playlist.files.filter(playsNow).map((file) => playlist.secondsOf(file) * (file.pages ?? 1));
+    const times = playlist.files
+      .filter((file) => file.plays_now)
+      .map((file) => playlist.secondsOf(file) * (file.pages ?? 1));
     const length = times.every(Boolean)
       ? " in a loop of " + runningTimeText(times.reduce((sum, time) => sum + time, 0))
       : "";

@@ -10,12 +10,6 @@
  *   free_bytes: number, total_bytes: number}} Listing
  */
 
-/**
- * A box of 0.3.0 only says whether a file has ended.
- * @param {ContentFile} file
- */
-const playsNow = (file) => file.plays_now ?? !file.expired;
-
 /** @param {string} sourceId */
 const contentHref = (sourceId) => "#content/" + encodeURIComponent(sourceId);
 

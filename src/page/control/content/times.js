@@ -25,10 +25,10 @@ const fileTimes = (() => {
     if (file.paused) {
       return "Paused";
     }
-    if (file.expired || playlist.files.every((other) => playsNow(other) && !other.days && !other.hours)) {
+    if (file.expired || playlist.files.every((other) => other.plays_now && !other.days && !other.hours)) {
       return "";
     }
-    return playsNow(file)
+    return file.plays_now
       ? "Plays now"
       : file.next_local
         ? "Next: " + localTimeText(file.next_local)
@@ -55,10 +55,7 @@ const fileTimes = (() => {
     );
   }
 
-  /**
-   * The fields that a box of 0.3.0 lacks.
-   * @param {ContentFile} file
-   */
+  /** @param {ContentFile} file */
   function hoursFields(file) {
     const days = weekdayField(file.days);
     const [from, to] = [0, 1].map((index) => inputOf({ type: "time", value: file.hours?.split("-")[index] ?? "" }));
@@ -78,11 +75,8 @@ const fileTimes = (() => {
    */
   function ask(playlist, file) {
     const last = inputOf({ type: "date", value: file.last_day ?? "", max: "9999-12-31" });
-    const more = playlist.listing.gaps && hoursFields(file);
-    const read = () => ({
-      last_day: last.value || null,
-      ...(more && { first_day: more.first.value || null, ...more.value() }),
-    });
+    const more = hoursFields(file);
+    const read = () => ({ last_day: last.value || null, first_day: more.first.value || null, ...more.value() });
     const editsOf = trackEdits(read, file);
     const clear = button("Clear all", () =>
       dialog.querySelectorAll("input").forEach((/** @type {HTMLInputElement} */ input) => {
@@ -90,14 +84,12 @@ const fileTimes = (() => {
         input.dispatchEvent(new Event("input"));
       }),
     );
-    const hint = more
-      ? "Empty fields set no limit. Hours that pass midnight belong to the day on which they begin."
-      : "For a first day, days and hours, an admin must update the box.";
+    const hint = "Empty fields set no limit. Hours that pass midnight belong to the day on which they begin.";
     const dialog = openDialog(
       "Times of " + nameText(file.name),
       [
-        nest(make("div", "field-row"), more ? labelled("First day", more.first) : "", labelled("Last day", last)),
-        ...(more?.parts ?? []),
+        nest(make("div", "field-row"), labelled("First day", more.first), labelled("Last day", last)),
+        ...more.parts,
         buttonRow(clear),
         make("p", "quiet", `${hint} ${timeZoneText()}`),
       ],

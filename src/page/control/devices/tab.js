@@ -156,7 +156,6 @@
     boxPanel.render(undefined);
   }
 
-  ["screens", "sources", "displays", "previews"].forEach((part) => redirect("setup/" + part, "devices"));
   addTab({
     id: "devices",
     title: "Devices",

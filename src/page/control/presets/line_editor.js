@@ -92,8 +92,7 @@ function leftOutText(screens, { source, set = {} }) {
     return [
       !canDecode(screen, source) &&
         `${refusalText({ screen: screen.id, source, outcome: playObstacle(screen, source) })}, keeps its source`,
-      lacking.length > 0 &&
-        (screen.can.length === 0 ? "needs an upgrade for settings" : "does not support " + lacking.join(" or ")),
+      lacking.length > 0 && "does not support " + lacking.join(" or "),
     ]
       .filter(Boolean)
       .join("; ");

@@ -203,7 +203,6 @@ function scheduleBars() {
   return frame.read.has(text) ? [] : [{ text, actions: { Show, Close: () => frame.read.add(text) } }];
 }
 
-redirect("salvos/schedules", "schedules");
 addTab({
   id: "schedules",
   title: "Schedules",
