@@ -122,7 +122,7 @@ START_TEST(a_screen_that_cannot_says_so_and_still_switches)
          "{'screens':['tv-1','tv-2'],'source':'sat','set':{'power':'on','volume':3}}",
          "tv-1>sat saved, tv-2>sat saved, tv-1 power=on saved, tv-2 power=on volume=3 upgrade, "
          "tv-1 volume=3 unsupported");
-    LAST_TEXT("- - - its version of yoke has no settings; upgrade it does not support volume");
+    LAST_TEXT("- - - does not support settings does not support volume");
     STATE("anna", "screens", "can",
           "[\"power\"] [] "
           "[\"bezel\",\"captions\",\"fallback\",\"message\",\"mode\",\"mute\",\"name\",\"power\","

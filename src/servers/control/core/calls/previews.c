@@ -44,8 +44,8 @@ static const struct reason barriers[] = {
     [NO_STREAM] = {"unsupported", "the source does not announce a video stream"},
     [PRIVATE] = {"private", "the source shows a desktop; an admin can turn its preview on"},
     [NO_PRESENTER] = {"no-signal", "nobody is presenting"},
-    [OLD_AGENT] = {"old-agent", "the source may be a desktop, and its agent is too old to say; "
-                                "upgrade it, or have an admin turn its preview on"},
+    [OLD_AGENT] = {"old-agent", "the source may be a desktop, and its agent does not say; "
+                                "an admin can turn its preview on"},
     [FAULT] = {"fault", "the source is starting or has a fault"},
 };
 

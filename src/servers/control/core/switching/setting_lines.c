@@ -151,7 +151,7 @@ void yk_settings_decide_unsupported(struct yk_switch_line *line, const struct yk
                          json_string("has no tuner; an admin can add one"));
     } else if (screen->traits.can == 0) {
         yk_switch_decide(line, YK_RESULT_REFUSED, "upgrade",
-                         json_string("its version of yoke has no settings; upgrade it"));
+                         json_string("does not support settings"));
     } else {
         yk_switch_decide(
             line,
