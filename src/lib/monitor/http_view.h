@@ -12,7 +12,6 @@
 /* The most entries of each kind in a document; those left out are counted. */
 #define YK_VIEW_OPERATIONS_MAX 256
 #define YK_VIEW_EVENTS_MAX 64
-#define YK_VIEW_NOTES_MAX 8           /* there could be one note on two senders for each node */
 #define YK_VIEW_METRICS_NODES_MAX 512 /* nodes with metrics of their own */
 /* Room for the frame counts, the notes and the members around them. */
 #define YK_VIEW_HEAD_MAX (8192 + 2 * YK_FINDINGS_MAX * YK_FINDING_MAX)
