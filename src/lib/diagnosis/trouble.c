@@ -41,6 +41,15 @@ const char *yk_role_label(const struct yk_peer *peer)
     return peer->kind == YK_KIND_USB ? "usb-port" : "screen";
 }
 
+/* Its original's numbers are then still below the clone's. */
+static bool has_clone_stopped(const struct yk_site *site, const struct yk_refused *refused)
+{
+    const struct yk_peer *peer = yk_peers_find(&site->peers, &refused->origin);
+
+    return peer != NULL && peer->presence != YK_PRESENCE_LIVE && peer->source.is_two &&
+           refused->at < peer->last_ann + YK_SOURCE_MEMORY;
+}
+
 const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site *site,
                             const struct yk_refused *refused)
 {
@@ -71,6 +80,12 @@ const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site 
               "commission it again";
         break;
     case YK_REFUSED_LOW:
+        if (has_clone_stopped(site, refused)) {
+            why =
+                "another device used its ID, and has stopped; restart it unless it returns within "
+                "10 s";
+            break;
+        }
         why = "their sequence numbers went backwards, as with an old state file; set its clock and "
               "restart its agent, or else commission it again";
         break;
@@ -157,7 +172,8 @@ static void describe_silence(const struct writer *writer, const struct yk_peer *
         advise(writer, YK_CLOCK_BOX_REMEDY);
         return;
     }
-    if (writer->verdict->is_on_box && refused.why == YK_REFUSED_LOW) {
+    if (writer->verdict->is_on_box && refused.why == YK_REFUSED_LOW &&
+        !has_clone_stopped(writer->site, &refused)) {
         PUT(writer, "its sequence numbers went backwards, so its messages are dropped");
         advise(writer, YK_CLOCK_BOX_REMEDY ", then restart all boxes");
         return;
