@@ -255,6 +255,7 @@ void yk_date_words(char out[28], struct yk_timestamp at)
     if (seconds != last) {
         struct tm local = {.tm_sec = 0};
 
+        tzset(); /* the zone may have changed, and localtime_r reads it only once */
         localtime_r(&seconds, &local);
         strftime(text, sizeof text, "%Y-%m-%d %H:%M:%S.", &local);
         last = seconds;
