@@ -33,6 +33,7 @@ struct live {
     uv_signal_t signals[SIGNAL_COUNT];
     struct yk_group group;
     struct yk_wall_watch wall;
+    int64_t clock_offset; /* the wall clock minus the other, when they were last read */
 };
 
 struct yk_timestamp yk_live_now(void)
@@ -41,6 +42,39 @@ struct yk_timestamp yk_live_now(void)
 }
 
 static void when_due(uv_timer_t *timer);
+
+static int64_t offset_of(struct yk_timestamp at)
+{
+    return at.unix_ns - (int64_t)at.now;
+}
+
+/* A suspend steps only the wall clock (ADR 23). Frames may arrive before the kernel reports it. */
+static void mark_step(struct live *live, struct yk_timestamp at)
+{
+    int64_t step = offset_of(at) - live->clock_offset;
+    yk_time size = (yk_time)llabs(step);
+
+    live->clock_offset = offset_of(at);
+    if (size > YK_PEER_TIMEOUT) {
+        yk_observer_wall(live->snoop->observer, (struct yk_wall){at.unix_ns, at.now});
+        yk_history_gap(yk_snoop_history(live->snoop, at),
+                       step > 0 ? YK_GAP_SUSPEND : YK_GAP_CLOCK_BACK, size, at.now);
+    }
+}
+
+static void mark_network(struct live *live, struct yk_timestamp at)
+{
+    struct yk_history *history = yk_snoop_history(live->snoop, at);
+    struct yk_join *join = &live->group.join;
+    const uint8_t *address =
+        join->socket->joined_ifindex != 0 ? (const uint8_t *)&join->socket->joined_address : NULL;
+
+    if (join->returned) { /* the loss may have been too short to see */
+        join->returned = false;
+        yk_history_network(history, false, address, at.now);
+    }
+    yk_history_network(history, join->problem[0] == '\0', address, at.now);
+}
 
 /* To be called after time has passed or a batch was handled. */
 static void pass(struct live *live, struct yk_timestamp at)
@@ -53,6 +87,8 @@ static void pass(struct live *live, struct yk_timestamp at)
     if (yk_snoop_diagnosis_is_due(live->snoop, at.now)) { /* reading it takes longer than a frame */
         live->snoop->reception.filtered = yk_group_filtered(&live->group, at.now);
     }
+    mark_step(live, at);
+    mark_network(live, at);
     yk_snoop_pass(live->snoop, at);
     if (live->snoop->over) {
         uv_stop(&live->loop);
@@ -72,6 +108,7 @@ static void on_datagram(void *owner, const struct yk_datagram *datagram)
     struct live *live = owner;
     struct yk_timestamp at = {.now = live->group.read_at, .unix_ns = live->group.read_wall_ns};
 
+    mark_step(live, at);
     yk_snoop_receive(live->snoop, datagram, at);
 }
 
@@ -266,8 +303,13 @@ static bool run(struct live *live, struct yk_refusal *why)
         return false;
     }
     snoop->started = true;
-    snoop->reception.listening_since = yk_now();
-    pass(live, yk_live_now());
+
+    struct yk_timestamp start = yk_live_now();
+
+    snoop->reception.listening_since = start.now;
+    live->clock_offset = offset_of(start);
+    yk_history_start(yk_snoop_history(snoop, start), start.now);
+    pass(live, start);
     uv_run(&live->loop, UV_RUN_DEFAULT);
     snoop->diagnosed_at = 0; /* makes a last diagnosis, however short the run was */
     yk_group_read(&live->group, YK_SOCKET_BACKLOG); /* what arrived before the stop */

@@ -114,7 +114,11 @@ static void reported(void *self, const struct yk_snoop *snoop, struct yk_timesta
     struct yk_json_writer line;
 
     (void)self;
-    if (snoop->options->history || entry->changes_condition) {
+    if (snoop->options->history && yk_history_is_mark(entry)) {
+        yk_line_open(&line, bytes, sizeof bytes, "mark");
+        yk_mark_members(&line, &snoop->observer->site, at, entry);
+        print(finish(&line));
+    } else if (snoop->options->history || entry->changes_condition) {
         yk_line_open(&line, bytes, sizeof bytes, "change");
         yk_history_members(&line, &snoop->observer->site, at, entry,
                            snoop->options->history ? yk_history_kind_name(entry->kind)

@@ -119,6 +119,9 @@ static void receive(struct playback *playback, const struct yk_captured *capture
     struct yk_timestamp at = playback->at;
     int64_t gap = at.unix_ns - playback->received.unix_ns;
 
+    if (playback->received.now == 0) {
+        yk_history_start(yk_snoop_history(snoop, at), at.now);
+    }
     if (snoop->reception.received % FLUSH_EVERY == 0 || yk_snoop_deadline(snoop) <= at.now) {
         yk_snoop_pass(snoop, at);
     }
@@ -129,6 +132,19 @@ static void receive(struct playback *playback, const struct yk_captured *capture
     }
     playback->received = at;
     yk_snoop_receive(snoop, &captured->datagram, at);
+}
+
+/* To be called before the time up to this datagram passes, in which the nodes time out. */
+static void mark_silence(struct playback *playback, const struct yk_captured *captured)
+{
+    struct yk_timestamp at = playback->at, last = playback->received;
+
+    if (last.now != 0 && captured->now - last.now > YK_PEER_TIMEOUT) {
+        int64_t length = yk_capture_clock(playback->reader)->unix_ns - last.unix_ns;
+
+        yk_history_gap(yk_snoop_history(playback->snoop, at), YK_GAP_CAPTURE,
+                       length > 0 ? (yk_time)length : captured->now - last.now, at.now);
+    }
 }
 
 static void print_counts(const struct yk_capture_counts *counts, const struct yk_snoop *snoop,
@@ -222,6 +238,9 @@ bool yk_playback_run(struct yk_snoop *snoop, const char *path, struct yk_timesta
     snoop->started = true;
     do {
         result = yk_capture_next(playback.reader, &captured, why);
+        if (result == YK_CAPTURE_DATAGRAM) {
+            mark_silence(&playback, &captured);
+        }
         follow_clock(&playback);
         if (result == YK_CAPTURE_DATAGRAM && !playback.is_time_over) {
             receive(&playback, &captured);

@@ -26,7 +26,11 @@ enum yk_severity yk_severity_of_node(const struct yk_peer *peer,
 
 enum yk_severity yk_severity_of_entry(const struct yk_history_entry *entry)
 {
-    if (entry->peer == NULL || entry->kind == YK_HISTORY_LEFT) {
+    if (yk_history_is_mark(entry)) {
+        return YK_SEVERITY_STRONG;
+    }
+    if (entry->peer == NULL || entry->kind == YK_HISTORY_LEFT ||
+        entry->kind == YK_HISTORY_RESTARTED) {
         return YK_SEVERITY_BAD;
     }
     return entry->kind == YK_HISTORY_WARNING ? YK_SEVERITY_WAITING

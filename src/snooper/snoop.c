@@ -41,6 +41,12 @@ static void pass_history(struct yk_snoop *snoop, struct yk_timestamp at)
     }
 }
 
+struct yk_history *yk_snoop_history(struct yk_snoop *snoop, struct yk_timestamp at)
+{
+    pass_history(snoop, at);
+    return snoop->history;
+}
+
 bool yk_snoop_open(struct yk_snoop *snoop, const struct yk_options *options,
                    const struct yk_output *const *outputs, size_t count, struct yk_timestamp start,
                    struct yk_refusal *why)
@@ -132,6 +138,9 @@ static void print_findings(struct yk_snoop *snoop, struct yk_timestamp at)
 
     if (yk_snoop_diagnosis_is_due(snoop, at.now)) {
         snoop->diagnosed_at = at.now;
+        if (snoop->options->history && yk_history_is_in_gap(snoop->history)) {
+            return; /* its mark explains the silence */
+        }
         yk_reception_diagnose(&snoop->reception, &snoop->observer->site, at.now, &findings);
         yk_findings_follow(&snoop->reported, &findings, snoop, print_finding);
     }

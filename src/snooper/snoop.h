@@ -100,6 +100,8 @@ enum yk_exit yk_snoop_close(struct yk_snoop *snoop, struct yk_timestamp at);
 /* Handles a received datagram. */
 void yk_snoop_receive(struct yk_snoop *snoop, const struct yk_datagram *datagram,
                       struct yk_timestamp at);
+/* Returns the history, brought up to `at`, so that the source can add a mark with that time. */
+struct yk_history *yk_snoop_history(struct yk_snoop *snoop, struct yk_timestamp at);
 /* Forgets all sequence numbers, because the following frames do not continue the earlier ones. */
 void yk_snoop_restart(struct yk_snoop *snoop);
 /* Handles the passing of time up to `at`: reports what was due, each with the time at which it

@@ -1,12 +1,15 @@
 """yoke snoop --history and the other views of a node's condition. tests/venue/evening.py has a whole evening."""
 
+import datetime
 import os
 import re
+import struct
 
 import agent
 import case
 import snoop_top
 from case import equal, exits, true
+from clock import Clock
 from crowd import Crowd
 from snoop import CONTROL, Snooper, key_of, snoop, snoop_until_heard
 
@@ -29,7 +32,7 @@ def test_names_and_errors_from_the_network_stay_text_on_one_line(lab):
     for snooper in (people, programs):
         snooper.stop()
         text = snooper.out.read_text()
-        true(text.count("\n") == 1 and not any(raw in text for raw in RAW), f"the output: {text!r}")
+        true(text.count("\n") == 2 and not any(raw in text for raw in RAW), f"the output: {text!r}")
 
 
 def test_a_sender_with_another_key_is_told_without_the_name_of_the_node_that_it_claims_to_be(lab):
@@ -42,7 +45,69 @@ def test_a_sender_with_another_key_is_told_without_the_name_of_the_node_that_it_
     history.wait_text("another key")
     history.stop()
     lines = history.out.read_text().splitlines()
-    true(len(lines) == 2 and "Roof camera" not in lines[1], f"the lines: {lines}")
+    true(len(lines) == 3 and "Roof camera" not in lines[2], f"the lines: {lines}")
+
+
+def test_a_suspend_and_a_clock_that_is_set_back_are_gaps(lab):
+    clock = Clock(lab, "mon")
+    through = ("env", *(f"{name}={value}" for name, value in clock.env.items()))
+    history = Snooper(lab, lab.host("mon"), key_of(lab), "--history", "--json", through=through)
+    cam, tv = case.encoder(lab, "cam"), case.decoder(lab, "tv")
+    for node in ("cam", "tv"):
+        history.wait(node, lambda line, node=node: line.get("id") == node)
+
+    def step(wall_s):
+        fifo = clock.set(wall_s)
+        lab.on_close(lambda: os.close(fifo))
+
+    step(3)  # as NTP does
+    case.wait_both(cam, tv)
+    step(-7200)
+    history.wait("the step back", lambda line: line["detail"].get("cause") == "clock-back")
+    case.join(lab, lab.host("witness"), "witness", None).wait("more than a timeout", "ann", "cam", count=7)
+    tv.kill()
+    step(8 * 3600)
+    history.wait("the dead screen", lambda line: line["what"] == "left")
+    lines = history.stop()
+    equal(
+        [(line["type"], line["what"], line.get("id"), line["detail"].get("cause")) for line in lines[3:]],
+        [
+            ("mark", "gap", None, "clock-back"),
+            ("mark", "gap", None, "suspend"),
+            ("mark", "gap-ended", None, "suspend"),
+            ("change", "left", "tv", None),
+        ],
+        "the lines",
+    )
+    equal((lines[0]["type"], lines[0]["what"]), ("mark", "start"), "the first line")
+    equal(round(lines[4]["detail"]["duration_ms"] / 60000), 600, "the minutes of the suspend")
+    equal(lines[-1]["detail"]["meanwhile"], True, "that the time of the loss is not known")
+
+
+def test_the_history_follows_the_time_zone(lab):
+    def set_zone(hours):
+        """The file is replaced, as timedatectl does it."""
+        header = b"TZif" + bytes(16) + struct.pack(">6i", 0, 0, 0, 0, 1, 4)
+        (etc / "new").write_bytes(header + struct.pack(">ibb", hours * 3600, 0, 0) + b"ABC\0")
+        (etc / "new").rename(etc / "localtime")
+
+    def offset_of(words):
+        history.wait_text(words + ".*\n")
+        line = next(line for line in history.out.read_text().splitlines() if words in line)
+        told = datetime.datetime.fromisoformat(line[:19] + "+00:00")
+        return round((told - datetime.datetime.now(datetime.UTC)).total_seconds() / 3600)
+
+    etc = lab.dir / "etc"
+    etc.mkdir()
+    set_zone(1)
+    own_etc = ("unshare", "-m", "sh", "-c", 'mount --bind "$0" /etc && exec env -u TZ "$@"', etc)
+    history = Snooper(lab, lab.host("mon"), key_of(lab), "--history", through=own_etc)
+    equal(offset_of("begins"), 1, "the first zone")
+    set_zone(9)
+    cam = case.encoder(lab, "cam")
+    case.join(lab, lab.host("witness"), "witness", None).wait("another second", "ann", "cam", count=3)
+    cam.stop()
+    equal(offset_of("Offline"), 9, "the new zone")
 
 
 def test_the_map_is_green_only_where_nothing_is_wrong(lab):

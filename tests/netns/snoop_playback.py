@@ -208,6 +208,26 @@ def test_time_that_steps_is_named_and_blames_no_node(lab):
     true("2 nodes" in read(lab, site() + shifted(video(0, 1), 10 * YEAR), "--top").out, "the nodes are not forgotten")
 
 
+def test_the_history_marks_a_gap_in_a_capture(lab):
+    done = read(lab, [source(at) for at in (0, 2, 8, 608, 610)], "--history", "--json")
+    equal(
+        [(line["type"], line["what"], line["time"] - START) for line in done.json()],
+        [
+            ("mark", "start", 0),
+            ("change", "appeared", 0),
+            ("mark", "gap", 8),
+            ("change", "left", 14.5),  # an outage of all nodes looks the same
+            ("mark", "gap-ended", 608),
+            ("change", "returned", 608),
+        ],
+        "the lines",
+    )
+    gap = done.json()[2]["detail"]
+    equal((gap["cause"], gap["duration_ms"]), ("capture", 600000), "the gap")
+    done = read(lab, site() + site(630, 640), "--history")
+    true("no frames for 10 min" in done.out and "querier" not in done.err, f"the cause: {done!r}")
+
+
 def test_interfaces_with_different_clocks_do_not_speed_up_time(lab):
     packets = [one for packet in site() for one in (packet, (packet[0] - 20, video(0, 1)[0][1]))]
     equal(changes(read(lab, packets, "-q", "--json")), [], "changes")

@@ -44,7 +44,7 @@ class Evening:
             agent.GROUP,
         )
         self.wanted = collections.defaultdict(list)
-        self.expect(spare=["online; has no source"])
+        self.expect(spare=["online; has no source"], **{"--": ["the history begins"]})
 
     def yoke(self, *words, status=0):
         return exits(self.office.yoke(*words), status, " ".join(words))
@@ -86,11 +86,11 @@ class Evening:
         self.check(recorded, "in the recording")
         objects = self.yoke("snoop", "--history", "--json", "--read", str(self.capture)).json()
         equal(
-            [(line["id"], line["detail"]["text"]) for line in objects],
+            [(line.get("id", "--"), line["detail"]["text"]) for line in objects],
             [LINE.fullmatch(line).groups() for line in recorded.splitlines()],
             "the objects",
         )
-        return objects
+        return [line for line in objects if line["type"] == "change"]
 
 
 def hear_each_other(*agents):
@@ -134,7 +134,7 @@ def switches_and_a_dead_source(evening):
     gateway.on_play = lambda group: None
     case.send_stream(cam)
     cam.start()
-    evening.expect(cam=["back after T"], left=[f"shows {CAM} again"], right=[f"shows {CAM} again"])
+    evening.expect(cam=["back after T; restarted without a clean stop *"], left=[f"shows {CAM} again"], right=[f"shows {CAM} again"])
     evening.yoke("unpair", "right")
     gateway.viewer = {"viewer": "absent"}
     evening.expect(right=["has no source; switched by a command on *"], left=["warning: * [browser-closed]"])

@@ -404,9 +404,9 @@ static bool is_uncontrolled(const struct yk_peers *peers, const struct yk_peer *
            (runs_without_agent(source) || source_fault(source).impact <= YK_IMPACT_DEGRADED);
 }
 
-struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct yk_peer *peer)
+static struct yk_node_verdict completed(struct yk_node_verdict verdict,
+                                        const struct yk_peers *peers, const struct yk_peer *peer)
 {
-    struct yk_node_verdict verdict = find_fault(peers, peer);
     const struct yk_setting_values *settings = &peer->settings;
     yk_setting_set in_effect = settings->has_value & peer->traits.can;
 
@@ -421,6 +421,17 @@ struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct 
     }
     verdict.fallback = *yk_fallback_of(peer);
     return verdict;
+}
+
+struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    return completed(find_fault(peers, peer), peers, peer);
+}
+
+struct yk_node_verdict yk_verdict_without_source(const struct yk_peers *peers,
+                                                 const struct yk_peer *screen)
+{
+    return completed(own_verdict(peers, screen, NULL), peers, screen);
 }
 
 bool yk_verdict_is_problem(const struct yk_node_verdict *verdict)

@@ -46,6 +46,9 @@ yk_faults yk_faults_of(const struct yk_peer *peer);
 
 /* `peer` need not be one of `peers`. */
 struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct yk_peer *peer);
+/* The same from a live screen's own announcement alone, for a listener that cannot hear its source. */
+struct yk_node_verdict yk_verdict_without_source(const struct yk_peers *peers,
+                                                 const struct yk_peer *screen);
 /* True when it should be counted or raise an alert: the fault of a TV that is off is only shown. */
 bool yk_verdict_is_problem(const struct yk_node_verdict *verdict);
 /* True when the display may not have followed the last power setting. */

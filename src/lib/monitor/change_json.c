@@ -119,6 +119,12 @@ void yk_history_members(struct yk_json_writer *line, const struct yk_site *site,
     yk_line_name(line, "code",
                  entry->fault != YK_FAULT_NONE ? yk_fault_info(entry->fault)->code : "");
     write_sender(line, "by", entry->by);
+    if (entry->is_meanwhile) {
+        yk_line_bool(line, "meanwhile", true);
+    }
+    if (entry->is_unclean) {
+        yk_line_bool(line, "unclean", true);
+    }
     if (entry->peer != NULL) {
         yk_json_key(line, "node");
         yk_json_open(line, '{');
@@ -130,6 +136,23 @@ void yk_history_members(struct yk_json_writer *line, const struct yk_site *site,
         yk_json_open(line, '{');
         yk_operation_members(line, entry->operation, entry->now);
         yk_json_close(line, '}');
+    }
+    yk_json_close(line, '}');
+}
+
+void yk_mark_members(struct yk_json_writer *line, const struct yk_site *site,
+                     struct yk_timestamp at, const struct yk_history_entry *mark)
+{
+    char text[YK_HISTORY_TEXT_MAX];
+
+    yk_timestamp_json(line, at);
+    yk_line_name(line, "what", yk_history_kind_name(mark->kind));
+    yk_json_key(line, "detail");
+    yk_json_open(line, '{');
+    yk_line_name(line, "text", yk_history_text(text, site, mark));
+    yk_line_name(line, "cause", yk_gap_cause_name(mark->gap));
+    if (mark->duration > 0) {
+        yk_line_unsigned(line, "duration_ms", mark->duration / YK_MS);
     }
     yk_json_close(line, '}');
 }

@@ -16,6 +16,9 @@ void yk_change_members(struct yk_json_writer *line, const struct yk_observer *ob
 void yk_history_members(struct yk_json_writer *line, const struct yk_site *site,
                         struct yk_timestamp at, const struct yk_history_entry *entry,
                         const char *what);
+/* The same for an entry that is a mark. */
+void yk_mark_members(struct yk_json_writer *line, const struct yk_site *site,
+                     struct yk_timestamp at, const struct yk_history_entry *mark);
 /* Writes the members of an operation into the open object. */
 void yk_operation_members(struct yk_json_writer *line, const struct yk_operation *operation,
                           yk_time now);

@@ -2,19 +2,34 @@
 
 #include <assert.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "core/wire/body_hash.h"
+#include "core/wire/times.h"
 #include "monitor/other_keys.h"
 
 #define START_TIME (5 * YK_SECOND) /* yoke's encoder first listens for other senders */
+/* When a clone stops, its original needs a peer timeout to notice, and then reserves new numbers. */
+#define TWIN_TIME (3 * YK_PEER_TIMEOUT)
+
+enum run {
+    RUN_GOING,
+    RUN_STOPPING, /* it has said so, in case its bye is lost */
+    RUN_STARTING, /* it has sent `started` without either; its announcement may reveal a clone */
+    RUN_BROKEN    /* it has restarted without a clean stop, which is not reported yet */
+};
 
 /* Each slot of the peer table has one. */
 struct record {
     struct yk_id id;
     struct record *next_due;
-    yk_time due;      /* 0: it is not in the queue */
-    uint64_t digest;  /* of its last announcement */
-    uint64_t changes; /* the history's count when an announcement was last checked */
+    yk_time due;       /* 0: it is not in the queue */
+    uint64_t digest;   /* of its last announcement */
+    uint64_t changes;  /* the history's count when an announcement was last checked */
+    yk_time heard_at;  /* its last announcement, on the listening clock; 0: none */
+    bool is_meanwhile; /* what its next complete check finds may have happened in a gap */
+    enum run run;
+    uint8_t host[4]; /* RUN_STARTING: the address that it announced before */
     struct yk_history_node node;
 };
 
@@ -27,6 +42,8 @@ struct yk_history {
     uint64_t changes; /* how often any node has changed or left */
     struct record *first_due, *last_due;
     struct yk_other_keys other_keys;
+    struct yk_gap gap;
+    uint8_t address[4]; /* of this host; zero in a capture */
     struct record records[];
 };
 
@@ -79,6 +96,107 @@ static void report(const struct yk_history *history, struct yk_history_entry ent
     history->listener(history->owner, &entry);
 }
 
+/* ---- what a silence says */
+
+static bool is_this_host(const struct yk_history *history, struct yk_address address)
+{
+    return address.network == YK_OWN_NETWORK &&
+           memcmp(address.ip, history->address, sizeof address.ip) == 0;
+}
+
+/* True if the latest gap has kept us from hearing the node. */
+static bool was_out_of_reach(const struct yk_history *history, const struct yk_peer *peer)
+{
+    return history->gap.began_at != 0 &&
+           (history->gap.deaf_at != 0 || !is_this_host(history, peer->source.address));
+}
+
+/* In a capture, an outage of all nodes looks like a gap, so their silence is told as usual. */
+static bool is_excused(const struct yk_history *history, const struct yk_peer *peer)
+{
+    return history->gap.cause != YK_GAP_CAPTURE && was_out_of_reach(history, peer);
+}
+
+/* True until we have listened for a peer timeout since `then`, which is on the listening clock. */
+static bool is_recent(const struct yk_history *history, yk_time then)
+{
+    return then != 0 && yk_gap_clock(&history->gap, history->now) < then + YK_PEER_TIMEOUT;
+}
+
+static bool is_unheard_since_gap(struct yk_history *history, const struct yk_peer *peer)
+{
+    return record_of(history, peer)->heard_at <= history->gap.began_at;
+}
+
+/* True if the node has timed out only because of gaps. */
+static bool is_hidden(struct yk_history *history, const struct yk_peer *peer)
+{
+    return peer->presence == YK_PRESENCE_LOST && is_excused(history, peer) &&
+           is_recent(history, record_of(history, peer)->heard_at) &&
+           (!is_this_host(history, peer->source.address) ||
+            history->now < history->gap.deaf_at + YK_PEER_TIMEOUT);
+}
+
+/* True if the node has not been heard since a gap that has only just ended. `peer` may be NULL. */
+static bool is_lost_in_gap(struct yk_history *history, const struct yk_peer *peer)
+{
+    return peer != NULL && peer->presence == YK_PRESENCE_LOST && is_excused(history, peer) &&
+           is_unheard_since_gap(history, peer) &&
+           is_recent(history, history->gap.began_at + 2 * YK_HISTORY_RECHECK_TIME);
+}
+
+static bool awaits_twin(const struct yk_history *history, const struct yk_peer *peer)
+{
+    return peer->presence != YK_PRESENCE_LIVE && peer->source.is_two &&
+           history->now < peer->last_ann + TWIN_TIME;
+}
+
+static bool is_any_hidden(struct yk_history *history)
+{
+    const struct yk_peer *peer = NULL;
+
+    do {
+        peer = yk_peers_next(history->peers, peer);
+    } while (peer != NULL && !is_hidden(history, peer));
+    return peer != NULL;
+}
+
+static bool depends_on_others(enum yk_fault fault)
+{
+    return fault == YK_FAULT_SHARED_GROUP || fault == YK_FAULT_USB_IN_USE;
+}
+
+/* Finds the node's condition. False while that would rest on a silence that says nothing yet. */
+static bool find_condition(struct yk_history *history, const struct yk_peer *peer,
+                           struct yk_condition *condition)
+{
+    const struct yk_peers *peers = history->peers;
+    const struct yk_peer *source = yk_peers_find(peers, &peer->pairing.producer);
+    enum yk_fault reported = record_of(history, peer)->node.reported.picture.fault;
+    bool is_live = peer->presence == YK_PRESENCE_LIVE;
+    bool is_here = is_this_host(history, peer->source.address);
+    bool may_be_unheard = is_here && is_recent(history, history->gap.began_at);
+
+    if (is_hidden(history, peer) || awaits_twin(history, peer) ||
+        (is_live && source != NULL && awaits_twin(history, source))) {
+        return false;
+    }
+    if (is_live && peer->pairing.producer.size > 0 &&
+        (source != NULL ? is_hidden(history, source) : may_be_unheard)) {
+        *condition = yk_condition_given(peers, peer, yk_verdict_without_source(peers, peer));
+        return is_here;
+    }
+    *condition = yk_condition_of(peers, peer);
+
+    /* A fault that other nodes have shown does not end because they are not heard. */
+    bool is_from_others = depends_on_others(reported) || reported == YK_FAULT_SOURCE_SILENT ||
+                          yk_fault_is(reported, YK_IS_OF_PAYLOAD);
+
+    return !is_from_others || condition->verdict.fault != YK_FAULT_NONE || !is_any_hidden(history);
+}
+
+/* ---- the nodes */
+
 /* A command's author is a random ID, but unlike a node, a command sends only its own intents. */
 static struct yk_origin_parts author_of(const struct yk_history *history, const struct yk_id *id,
                                         const struct yk_version *version)
@@ -96,11 +214,20 @@ static struct yk_origin_parts author_of(const struct yk_history *history, const 
     return author;
 }
 
-static void add_author(void *owner, const struct yk_history_entry *of_node)
+static void complete_entry(void *owner, const struct yk_history_entry *of_node)
 {
-    const struct yk_history *history = owner;
+    struct yk_history *history = owner;
     struct yk_history_entry entry = *of_node;
+    const struct record *record = record_of(history, entry.peer);
 
+    entry.is_meanwhile = record->is_meanwhile;
+    if (entry.kind == YK_HISTORY_RETURNED) {
+        entry.is_unclean = record->run == RUN_BROKEN;
+        if (is_excused(history, entry.peer) &&
+            record->node.reported.left_at < history->gap.ended_at) {
+            entry.duration = 0;
+        }
+    }
     if (entry.is_switch) {
         entry.by = author_of(history, &entry.id, &entry.peer->pairing.version);
     }
@@ -112,12 +239,32 @@ static void check(struct yk_history *history, const struct yk_peer *peer)
     const struct yk_history_check how = {.peers = history->peers,
                                          .now = history->now,
                                          .start_time = START_TIME,
-                                         .listener = add_author,
+                                         .listener = complete_entry,
                                          .owner = history};
+    struct record *record = record_of(history, peer);
+    struct yk_condition condition;
 
-    if (yk_history_node_check(&record_of(history, peer)->node, &how, peer,
-                              yk_condition_of(history->peers, peer))) {
+    if (!find_condition(history, peer, &condition)) {
         recheck(history, peer);
+        return;
+    }
+    if (condition.verdict.fault != YK_FAULT_NONE &&
+        is_lost_in_gap(history, yk_peers_find(history->peers, &condition.verdict.node))) {
+        record->is_meanwhile = true;
+    }
+    if (record->run == RUN_BROKEN && record->node.reported.picture.is_live) {
+        report(history,
+               (struct yk_history_entry){
+                   .id = peer->entry.id, .peer = peer, .condition = condition, .is_unclean = true},
+               YK_HISTORY_RESTARTED);
+    }
+    if (yk_history_node_check(&record->node, &how, peer, condition)) {
+        recheck(history, peer);
+    } else {
+        record->is_meanwhile = false;
+    }
+    if (record->run == RUN_BROKEN && record->node.reported.picture.is_live) {
+        record->run = RUN_GOING;
     }
 }
 
@@ -146,10 +293,21 @@ static void on_announcement(struct yk_history *history, const struct yk_peer *pe
     uint64_t digest = yk_body_hash(&history->observer->site.receiver.decoder) + peer->lacks_stream +
                       2U * peer->source.is_two;
 
-    bool depends_on_others = reported == YK_FAULT_SHARED_GROUP || reported == YK_FAULT_USB_IN_USE;
+    if (is_recent(history, history->gap.began_at) && is_excused(history, peer) &&
+        is_unheard_since_gap(history, peer)) {
+        record->is_meanwhile = true;
+        record->digest = 0;
+    }
+    record->heard_at = yk_gap_clock(&history->gap, history->now);
+    if (record->run == RUN_STARTING) {
+        bool is_same_host = memcmp(record->host, peer->traits.address.ip, sizeof record->host) == 0;
 
+        record->run = is_same_host ? RUN_BROKEN : RUN_GOING;
+        record->digest = 0;
+    }
     history->changes += digest != record->digest;
-    if (digest != record->digest || (depends_on_others && record->changes != history->changes)) {
+    if (digest != record->digest ||
+        (depends_on_others(reported) && record->changes != history->changes)) {
         record->digest = digest;
         record->changes = history->changes;
         check_with_partners(history, peer);
@@ -168,7 +326,32 @@ static void on_set(struct yk_history *history, struct yk_slice detail)
     }
 }
 
-static void on_change(struct yk_history *history, const struct yk_change *change)
+/* Neither a second sender nor a bye that a gap may have hidden makes a restart unclean. */
+static void on_started(struct yk_history *history, const struct yk_peer *peer,
+                       struct yk_address from)
+{
+    struct record *record = record_of(history, peer);
+    bool is_same_sender =
+        !peer->source.is_two && memcmp(peer->source.address.ip, from.ip, sizeof from.ip) == 0;
+    bool may_have_stopped =
+        peer->presence == YK_PRESENCE_GONE || record->run == RUN_STOPPING ||
+        (was_out_of_reach(history, peer) && is_unheard_since_gap(history, peer));
+
+    record->run = is_same_sender && !may_have_stopped ? RUN_STARTING : RUN_GOING;
+    memcpy(record->host, peer->traits.address.ip, sizeof record->host);
+}
+
+/* True if a gap may have hidden the answer. */
+static bool may_be_answered(const struct yk_history *history, const struct yk_peer *screen,
+                            const struct yk_operation *operation)
+{
+    return operation->outcome == YK_SEEN_UNANSWERED &&
+           (yk_history_is_in_gap(history) || operation->asked < history->gap.ended_at) &&
+           (screen == NULL || was_out_of_reach(history, screen));
+}
+
+static void on_change(struct yk_history *history, const struct yk_change *change,
+                      const struct yk_received_frame *received)
 {
     const struct yk_peer *peer = yk_peers_find(history->peers, &change->id);
     const struct yk_operation *operation = &change->operation;
@@ -179,8 +362,17 @@ static void on_change(struct yk_history *history, const struct yk_change *change
         check_with_partners(history, peer);
     } else if (change->event == YK_EVENT_SET) {
         on_set(history, change->detail);
-    } else if (change->kind == YK_CHANGE_OPERATION && (operation->outcome == YK_SEEN_REFUSED ||
-                                                       operation->outcome == YK_SEEN_UNANSWERED)) {
+    } else if (change->event == YK_EVENT_STARTED && peer != NULL) {
+        on_started(history, peer, received->from);
+    } else if (change->event == YK_EVENT_STOPPING && peer != NULL) {
+        record_of(history, peer)->run = RUN_STOPPING;
+    } else if (change->kind == YK_CHANGE_RETURNED &&
+               record_of(history, peer)->run == RUN_STOPPING) {
+        record_of(history, peer)->run = RUN_GOING;
+    } else if (change->kind == YK_CHANGE_OPERATION &&
+               (operation->outcome == YK_SEEN_REFUSED ||
+                operation->outcome == YK_SEEN_UNANSWERED) &&
+               !may_be_answered(history, peer, operation)) {
         const struct yk_history_entry entry = {
             .id = change->id,
             .operation = operation,
@@ -197,13 +389,75 @@ static void on_other_key(struct yk_history *history, const struct yk_id *origin)
     }
 }
 
+/* ---- marks */
+
+void yk_history_start(struct yk_history *history, yk_time now)
+{
+    history->now = now;
+    report(history, (struct yk_history_entry){0}, YK_HISTORY_START);
+}
+
+bool yk_history_is_in_gap(const struct yk_history *history)
+{
+    return history->gap.state != YK_GAP_CLOSED;
+}
+
+void yk_history_gap(struct yk_history *history, enum yk_gap_cause cause, yk_time duration,
+                    yk_time now)
+{
+    history->now = now;
+    yk_gap_open(&history->gap, cause, now);
+    report(history, (struct yk_history_entry){.gap = cause, .duration = duration}, YK_HISTORY_GAP);
+}
+
+void yk_history_network(struct yk_history *history, bool has_network, const uint8_t address[4],
+                        yk_time now)
+{
+    if (!has_network && !yk_history_is_in_gap(history)) {
+        yk_history_gap(history, YK_GAP_NETWORK, 0, now);
+    }
+    yk_gap_network(&history->gap, has_network, now);
+    if (address != NULL) {
+        memcpy(history->address, address, sizeof history->address);
+    } else {
+        history->gap.deaf_at = now;
+    }
+}
+
+static void end_gap(struct yk_history *history)
+{
+    yk_gap_close(&history->gap, history->now);
+    report(history, (struct yk_history_entry){.gap = history->gap.cause}, YK_HISTORY_GAP_ENDED);
+}
+
+static void follow_gap(struct yk_history *history, const struct yk_received_frame *received)
+{
+    struct yk_gap *gap = &history->gap;
+    bool is_other_host =
+        received->verdict == YK_DROP_NONE && !is_this_host(history, received->from);
+
+    if (gap->state == YK_GAP_WAITING && (is_other_host || gap->cause == YK_GAP_CAPTURE)) {
+        end_gap(history);
+    } else if (gap->cause == YK_GAP_CLOCK_BACK && received->verdict == YK_DROP_STALE &&
+               yk_receiver_is_ahead(&history->observer->site.receiver, received->frame.seq,
+                                    history->now)) {
+        yk_gap_open(gap, YK_GAP_CLOCK_BACK, history->now); /* we are still unable to hear */
+        gap->deaf_at = history->now;
+    }
+}
+
+/* ---- entry points */
+
 void yk_history_follow(struct yk_history *history, const struct yk_received_frame *received)
 {
     const struct yk_observer *observer = history->observer;
 
     history->now = observer->now;
+    if (received != NULL && yk_history_is_in_gap(history)) {
+        follow_gap(history, received);
+    }
     for (size_t i = 0; i < observer->change_count; i++) {
-        on_change(history, &observer->changes[i]);
+        on_change(history, &observer->changes[i], received);
     }
     if (received == NULL || !received->has_envelope) {
         return;
@@ -217,16 +471,21 @@ void yk_history_follow(struct yk_history *history, const struct yk_received_fram
 
 yk_time yk_history_deadline(const struct yk_history *history)
 {
-    return history->first_due != NULL ? history->first_due->due : YK_TIME_NEVER;
+    return yk_earlier(history->first_due != NULL ? history->first_due->due : YK_TIME_NEVER,
+                      yk_gap_deadline(&history->gap));
 }
 
 void yk_history_tick(struct yk_history *history)
 {
     struct record *record = history->first_due;
 
+    history->now = yk_history_deadline(history);
+    if (history->now == yk_gap_deadline(&history->gap)) {
+        end_gap(history);
+        return;
+    }
     assert(record != NULL);
     history->first_due = record->next_due;
-    history->now = record->due;
     record->due = 0;
 
     const struct yk_peer *peer = yk_peers_find(history->peers, &record->id);

@@ -107,7 +107,7 @@ static void report_picture(const struct yk_history_check *check, const struct yk
     } else if (!node->reported.has_appeared) {
         report(check, entry, YK_HISTORY_APPEARED);
     } else if (!reported->is_live) {
-        entry.absence = entry.peer->state_since - node->reported.left_at;
+        entry.duration = entry.peer->state_since - node->reported.left_at;
         report(check, entry, YK_HISTORY_RETURNED);
     } else if (is_switched) {
         report(check, entry, YK_HISTORY_SWITCHED);

@@ -5,6 +5,7 @@
 #include "core/site/observer.h"
 #include "diagnosis/condition.h"
 #include "diagnosis/label.h"
+#include "monitor/history_gap.h"
 
 #define YK_HISTORY_RECHECK_TIME YK_SECOND
 
@@ -12,6 +13,7 @@ enum yk_history_kind {
     YK_HISTORY_APPEARED,
     YK_HISTORY_LEFT,
     YK_HISTORY_RETURNED,
+    YK_HISTORY_RESTARTED,
     YK_HISTORY_SWITCHED,
     YK_HISTORY_SWITCH_FAILED,
     YK_HISTORY_FAULT,
@@ -23,6 +25,9 @@ enum yk_history_kind {
     YK_HISTORY_POWER,
     YK_HISTORY_MUTE,
     YK_HISTORY_OTHER_KEY,
+    YK_HISTORY_START, /* this and the following are marks: they are about the listener */
+    YK_HISTORY_GAP,
+    YK_HISTORY_GAP_ENDED,
     YK_HISTORY_KIND_END
 };
 
@@ -31,15 +36,24 @@ struct yk_history_entry {
     enum yk_history_kind kind;
     yk_time now;
     struct yk_id id;
-    const struct yk_peer *peer; /* NULL only for SWITCH_FAILED and OTHER_KEY */
+    const struct yk_peer *peer; /* NULL only for SWITCH_FAILED, OTHER_KEY and marks */
     struct yk_condition condition;
-    bool changes_condition;    /* of a live node: its faults, warnings, power or fallback */
-    bool is_switch;            /* the source or the tile has changed */
-    enum yk_fault fault;       /* the fault or warning that has begun or ended */
-    yk_time absence;           /* RETURNED */
-    struct yk_origin_parts by; /* who switched, if the frames prove it */
+    bool changes_condition; /* of a live node: its faults, warnings, power or fallback */
+    bool is_switch;         /* the source or the tile has changed */
+    bool is_meanwhile;      /* it was found after a gap, so its time is not known */
+    bool is_unclean;        /* RETURNED, RESTARTED: its agent has started without a bye */
+    enum yk_fault fault;    /* the fault or warning that has begun or ended */
+    yk_time
+        duration; /* RETURNED: the absence; GAP: the silence or the clock's step; 0: not known */
+    enum yk_gap_cause gap;                /* GAP, GAP_ENDED */
+    struct yk_origin_parts by;            /* who switched, if the frames prove it */
     const struct yk_operation *operation; /* SWITCH_FAILED */
 };
+
+static inline bool yk_history_is_mark(const struct yk_history_entry *entry)
+{
+    return entry->kind >= YK_HISTORY_START;
+}
 
 typedef void yk_history_listener(void *owner, const struct yk_history_entry *entry);
 

@@ -12,12 +12,15 @@
 #define ADD(out, ...) yk_append(out, YK_HISTORY_TEXT_MAX, "; ", __VA_ARGS__)
 #define JOIN(out, ...) yk_append(out, YK_HISTORY_TEXT_MAX, " ", __VA_ARGS__)
 
+#define UNCLEAN "restarted without a clean stop (a crash or a power cut)"
+
 const char *yk_history_kind_name(enum yk_history_kind kind)
 {
     static const char *const names[YK_HISTORY_KIND_END] = {
         [YK_HISTORY_APPEARED] = "appeared",
         [YK_HISTORY_LEFT] = "left",
         [YK_HISTORY_RETURNED] = "returned",
+        [YK_HISTORY_RESTARTED] = "restarted",
         [YK_HISTORY_SWITCHED] = "switched",
         [YK_HISTORY_SWITCH_FAILED] = "switch-failed",
         [YK_HISTORY_FAULT] = "fault",
@@ -29,15 +32,32 @@ const char *yk_history_kind_name(enum yk_history_kind kind)
         [YK_HISTORY_POWER] = "power",
         [YK_HISTORY_MUTE] = "mute",
         [YK_HISTORY_OTHER_KEY] = "other-key",
+        [YK_HISTORY_START] = "start",
+        [YK_HISTORY_GAP] = "gap",
+        [YK_HISTORY_GAP_ENDED] = "gap-ended",
     };
 
     return names[kind];
+}
+
+const char *yk_gap_cause_name(enum yk_gap_cause cause)
+{
+    static const char *const names[] = {[0] = "",
+                                        [YK_GAP_NETWORK] = "network",
+                                        [YK_GAP_SUSPEND] = "suspend",
+                                        [YK_GAP_CLOCK_BACK] = "clock-back",
+                                        [YK_GAP_CAPTURE] = "capture"};
+
+    return names[cause];
 }
 
 /* A forged frame must not borrow a node's name. */
 const char *yk_history_label(char out[YK_LABEL_MAX], const struct yk_site *site,
                              const struct yk_history_entry *entry)
 {
+    if (yk_history_is_mark(entry)) {
+        return strcpy(out, "--"); /* no ID looks like this */
+    }
     return entry->kind == YK_HISTORY_OTHER_KEY ? strcpy(out, entry->id.text)
                                                : yk_label(out, &site->peers, &entry->id);
 }
@@ -96,17 +116,28 @@ static void add_fallback(char *out, const struct yk_site *site,
 static void add_fault(char *out, const struct yk_site *site, const struct yk_history_entry *entry)
 {
     const struct yk_node_verdict *verdict = &entry->condition.verdict;
+    const char *code = yk_fault_info(verdict->fault)->code;
     struct yk_trouble trouble = {0};
+    char label[YK_LABEL_MAX];
 
     if (verdict->fault == YK_FAULT_SOURCE_OFFLINE && !verdict->is_uncontrolled) {
-        char label[YK_LABEL_MAX]; /* the screen's own text is about the consequence */
-
+        /* The screen's own text is about the consequence. */
         ADD(out, "%s: %s is offline [%s]", yk_verdict_words(verdict)->label,
-            yk_label(label, &site->peers, &verdict->node), yk_fault_info(verdict->fault)->code);
+            yk_label(label, &site->peers, &verdict->node), code);
+    } else if (yk_verdict_words(verdict) == yk_fault_info(YK_FAULT_SOURCE_UNREACHABLE)) {
+        /* The screen's own text suspects a source that may be well. */
+        ADD(out, "%s: it does not hear %s [%s]", yk_verdict_words(verdict)->label,
+            yk_label(label, &site->peers, &entry->peer->pairing.producer), code);
     } else if (yk_trouble_describe(&trouble, site, entry->peer, verdict, entry->now, true)) {
-        ADD(out, "%s: %.*s [%s]", yk_verdict_words(verdict)->label,
-            (int)(trouble.cause_at + yk_trouble_cause(&trouble).size), trouble.text,
-            yk_fault_info(verdict->fault)->code);
+        if (entry->is_meanwhile && trouble.is_silent) { /* its text would date the loss */
+            ADD(out, "%s: %s [%s]", yk_verdict_words(verdict)->label,
+                trouble.text[trouble.cause_at] != '\0' ? trouble.text + trouble.cause_at
+                                                       : "not heard since the gap",
+                code);
+        } else {
+            ADD(out, "%s: %.*s [%s]", yk_verdict_words(verdict)->label,
+                (int)(trouble.cause_at + yk_trouble_cause(&trouble).size), trouble.text, code);
+        }
     }
     add_fallback(out, site, entry);
 }
@@ -165,21 +196,50 @@ static void add_picture(char *out, const struct yk_site *site, const struct yk_h
     add_fault(out, site, entry);
 }
 
-const char *yk_history_text(char out[YK_HISTORY_TEXT_MAX], const struct yk_site *site,
-                            const struct yk_history_entry *entry)
+static void add_gap(char *out, const struct yk_history_entry *entry)
+{
+    char duration[YK_DURATION_MAX];
+
+    yk_duration(duration, entry->duration);
+    switch (entry->gap) {
+    case YK_GAP_NETWORK:
+        ADD(out, "gap: this host has lost its network, and cannot hear other hosts");
+        break;
+    case YK_GAP_SUSPEND:
+        ADD(out, "gap: this host was suspended for %s, or its clock was set ahead", duration);
+        break;
+    case YK_GAP_CLOCK_BACK:
+        ADD(out, "gap: this host's clock was set back by %s, so it may drop frames", duration);
+        break;
+    case YK_GAP_CAPTURE:
+        ADD(out, "gap: no frames for %s; the capture was interrupted, or all nodes were silent",
+            duration);
+        break;
+    }
+}
+
+static void add_entry(char *out, const struct yk_site *site, const struct yk_history_entry *entry)
 {
     const struct yk_node_verdict *verdict = &entry->condition.verdict;
     char absence[YK_DURATION_MAX], warning[YK_HISTORY_TEXT_MAX];
 
-    out[0] = '\0';
     switch (entry->kind) {
     case YK_HISTORY_APPEARED:
         ADD(out, "online");
         add_picture(out, site, entry);
         break;
     case YK_HISTORY_RETURNED:
-        ADD(out, "back after %s", yk_duration(absence, entry->absence));
+        ADD(out, "back");
+        if (entry->duration > 0) {
+            JOIN(out, "after %s", yk_duration(absence, entry->duration));
+        }
+        if (entry->is_unclean) {
+            ADD(out, UNCLEAN);
+        }
         add_picture(out, site, entry);
+        break;
+    case YK_HISTORY_RESTARTED:
+        ADD(out, UNCLEAN);
         break;
     case YK_HISTORY_SWITCHED:
         add_picture(out, site, entry);
@@ -224,8 +284,27 @@ const char *yk_history_text(char out[YK_HISTORY_TEXT_MAX], const struct yk_site 
     case YK_HISTORY_OTHER_KEY:
         yk_refused_text(out, site, yk_site_refused(site, &entry->id, entry->now));
         break;
+    case YK_HISTORY_START:
+        ADD(out, "the history begins");
+        break;
+    case YK_HISTORY_GAP:
+        add_gap(out, entry);
+        break;
+    case YK_HISTORY_GAP_ENDED:
+        ADD(out, "the gap has ended");
+        break;
     case YK_HISTORY_KIND_END:
         break;
     }
+}
+
+const char *yk_history_text(char out[YK_HISTORY_TEXT_MAX], const struct yk_site *site,
+                            const struct yk_history_entry *entry)
+{
+    char text[YK_HISTORY_TEXT_MAX] = "";
+
+    add_entry(text, site, entry);
+    strcpy(out, entry->is_meanwhile ? "meanwhile:" : "");
+    JOIN(out, "%s", text);
     return out;
 }

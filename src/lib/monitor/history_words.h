@@ -8,6 +8,8 @@
 
 /* The name for programs, such as "switched". */
 const char *yk_history_kind_name(enum yk_history_kind kind);
+/* Likewise, such as "suspend"; "" for 0. */
+const char *yk_gap_cause_name(enum yk_gap_cause cause);
 /* Writes the node's ID and name, not escaped, and returns `out`. */
 const char *yk_history_label(char out[YK_LABEL_MAX], const struct yk_site *site,
                              const struct yk_history_entry *entry);

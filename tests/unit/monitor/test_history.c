@@ -11,10 +11,17 @@
 
 #define CLI "cli-office-0123456789abcdef"
 #define SERVER "control-rack-0123456789abcdef"
+#define HERE 9 /* the listener's host */
+#define LOST " gap: this host has lost its network, and cannot hear other hosts\n"
+#define ENDED " the gap has ended\n"
+#define UNCLEAN "restarted without a clean stop (a crash or a power cut)"
 
+static const uint8_t here[4] = {10, 0, 0, HERE};
 static struct snoop_rig rig;
 static struct yk_history *history;
-static struct yk_ann cam, tv; /* announced every second while they have a role */
+static struct yk_ann cam, tv;     /* announced every second while they have a role */
+static uint8_t cam_host, tv_host; /* the last bytes of their addresses */
+static bool is_forwarded;         /* frames of other hosts than HERE arrive */
 static char lines[8192];
 static unsigned condition_changes;
 
@@ -50,7 +57,8 @@ static void follow(void)
 
 static void announce(const char *id, const struct yk_ann *ann)
 {
-    if (ann->role != YK_ROLE_NONE) {
+    rig.from.ip[3] = ann == &tv ? tv_host : cam_host;
+    if (ann->role != YK_ROLE_NONE && (is_forwarded || rig.from.ip[3] == HERE)) {
         snoop_frame(&rig, id, &(struct yk_frame){.type = YK_TYPE_ANN, .as.ann = *ann});
         follow();
     }
@@ -82,10 +90,14 @@ static void switch_to(const char *source, const char *author)
     tv.pairing.version = (struct yk_version){tv.pairing.version.n + 1, id_of(author)};
 }
 
-static void start(void)
+static void start_on(uint8_t host_of_cam, uint8_t host_of_tv)
 {
     snoop_init(&rig);
     history = yk_history_new(rig.observer, on_entry, NULL);
+    yk_history_network(history, true, here, rig.now);
+    cam_host = host_of_cam;
+    tv_host = host_of_tv;
+    is_forwarded = true;
     cam = (struct yk_ann){.role = YK_ROLE_PRODUCER,
                           .kind = YK_KIND_HDMI,
                           .name = yk_slice_of("cam"),
@@ -102,6 +114,11 @@ static void start(void)
     pass(1);
     expect("cam online\ntv online; shows cam\n");
     condition_changes = 0;
+}
+
+static void start(void)
+{
+    start_on(1, 1);
 }
 
 static void stop(void)
@@ -400,6 +417,261 @@ START_TEST(a_node_inherits_nothing_from_the_one_that_it_evicts)
 }
 END_TEST
 
+/* ---- gaps */
+
+static void set_carrier(bool has_carrier)
+{
+    yk_history_network(history, has_carrier, here, rig.now);
+}
+
+static void set_cable(bool is_plugged)
+{
+    is_forwarded = is_plugged;
+    set_carrier(is_plugged);
+}
+
+START_TEST(a_lost_carrier_blames_nobody_and_dates_no_change)
+{
+    start_on(1, 2);
+    set_cable(false);
+    pass(600);
+    set_cable(true);
+    cam.role = YK_ROLE_NONE; /* it is heard after its screen */
+    pass(3);
+    cam.role = YK_ROLE_PRODUCER;
+    pass(10);
+    expect(LOST ENDED);
+    set_cable(false);
+    switch_to(NULL, "op-b");
+    set(&tv, YK_STATE_IDLE, YK_FAULT_NONE);
+    pass(20);
+    set_cable(true);
+    pass(1);
+    tv.traits.display = YK_DISPLAY_OFF;
+    pass(1);
+    expect(LOST ENDED "tv meanwhile: has no source\n"
+                      "tv the TV is off: switched at the TV or by remote control\n");
+    stop();
+}
+END_TEST
+
+START_TEST(a_node_that_dies_in_a_gap_is_told_afterwards)
+{
+    start_on(1, 2);
+    set_cable(false);
+    cam.role = YK_ROLE_NONE;
+    pass(20);
+    set_cable(true);
+    pass(7);
+    expect(LOST ENDED "cam meanwhile: Offline: not heard since the gap [offline]\n"
+                      "tv meanwhile: Source offline: cam is offline [source-offline]\n");
+    pass(20);
+    cam.role = YK_ROLE_PRODUCER;
+    pass(1);
+    expect("cam back\ntv shows cam again\n");
+    stop();
+}
+END_TEST
+
+START_TEST(a_gap_ends_40_s_after_the_carrier_returns)
+{
+    start_on(HERE, 2);
+    set_cable(false);
+    pass(100);
+    set_carrier(true);
+    pass(39); /* this host's own frames do not end it */
+    expect(LOST);
+    pass(2);
+    expect(ENDED "tv meanwhile: Offline: not heard since the gap [offline]\n");
+    stop();
+}
+END_TEST
+
+START_TEST(a_flapping_link_postpones_no_report_for_ever)
+{
+    for (int is_heard = 0; is_heard < 2; is_heard++) {
+        start_on(1, 2);
+        tv.role = YK_ROLE_NONE;
+        for (int flap = 0; flap < (is_heard ? 4 : 21); flap++) {
+            set_cable(false);
+            pass(10);
+            set_carrier(true);
+            is_forwarded = is_heard;
+            pass(2);
+        }
+        ck_assert_ptr_nonnull(strstr(lines, "tv meanwhile: Offline"));
+        ck_assert(!is_heard || strstr(lines, "cam") == NULL);
+        free(history);
+        snoop_fini(&rig);
+    }
+}
+END_TEST
+
+START_TEST(this_hosts_nodes_are_told_throughout_a_gap)
+{
+    start_on(1, HERE);
+    set_cable(false);
+    pass(7);
+    set(&tv, YK_STATE_PENDING, YK_FAULT_SOURCE_UNREACHABLE);
+    pass(6);
+    expect(LOST "tv Network fault: it does not hear cam [source-unreachable]\n");
+    set(&tv, YK_STATE_ERROR, YK_FAULT_PROCESS_FAILED);
+    tv.has_err = true;
+    tv.err = yk_slice_of("the player exited");
+    pass(1);
+    expect("tv Failed: the player exited [process-failed]\n");
+    tv.role = YK_ROLE_NONE;
+    pass(6);
+    expect("tv Offline: last seen 7.0 s ago; last state: error [offline]\n");
+    stop();
+}
+END_TEST
+
+START_TEST(without_an_address_this_hosts_nodes_are_not_blamed_either)
+{
+    start_on(HERE, HERE);
+    cam.role = tv.role = YK_ROLE_NONE;
+    for (int second = 0; second < 20; second++) {
+        yk_history_network(history, false, NULL, rig.now);
+        pass(1);
+    }
+    set_carrier(true);
+    pass(2);
+    cam.role = YK_ROLE_PRODUCER;
+    tv.role = YK_ROLE_CONSUMER;
+    pass(40);
+    expect(LOST ENDED);
+    stop();
+}
+END_TEST
+
+START_TEST(a_fault_that_screens_show_does_not_end_in_a_gap)
+{
+    start_on(HERE, 2);
+    set(&tv, YK_STATE_PENDING, YK_FAULT_EMPTY_STREAM);
+    pass(10);
+    ck_assert_ptr_nonnull(strstr(lines, "cam Empty stream"));
+    lines[0] = '\0';
+    set_cable(false);
+    pass(20);
+    set_cable(true);
+    pass(10);
+    expect(LOST ENDED);
+    stop();
+}
+END_TEST
+
+START_TEST(a_switch_whose_answer_a_gap_may_hide_has_not_failed)
+{
+    start_on(1, 2);
+    snoop_intent(&rig, CLI, "tv", "other", 9, "op-b");
+    follow();
+    set_cable(false);
+    pass(10);
+    set_cable(true);
+    pass(1);
+    expect(LOST ENDED);
+    snoop_intent(&rig, CLI, "tv", "other", 10, "op-c");
+    follow();
+    pass(6);
+    expect("tv did not answer the switch to other; sent by a command on office\n");
+    stop();
+}
+END_TEST
+
+START_TEST(a_clock_that_is_set_back_is_a_gap_while_frames_are_dropped)
+{
+    start_on(HERE, 2);
+    yk_observer_wall(rig.observer, (struct yk_wall){SNOOP_WALL_NS - 2 * (int64_t)YK_HOUR, rig.now});
+    yk_history_gap(history, YK_GAP_CLOCK_BACK, 2 * YK_HOUR, rig.now);
+    pass(3500);
+    expect(" gap: this host's clock was set back by 2 h, so it may drop frames\n");
+    pass(200);
+    expect(ENDED);
+    stop();
+}
+END_TEST
+
+/* ---- restarts */
+
+static void send_event(uint8_t host, enum yk_event event)
+{
+    rig.from.ip[3] = host;
+    snoop_event(&rig, "tv", event);
+    follow();
+}
+
+START_TEST(a_start_without_a_stop_is_told)
+{
+    start_on(1, 2);
+    send_event(2, YK_EVENT_STARTED);
+    pass(5);
+    expect("tv " UNCLEAN "\n");
+    tv.role = YK_ROLE_NONE;
+    pass(19);
+    lines[0] = '\0';
+    tv.role = YK_ROLE_CONSUMER;
+    send_event(2, YK_EVENT_STARTED);
+    pass(5);
+    expect("tv back after 20 s; " UNCLEAN "; shows cam\n");
+    stop();
+}
+END_TEST
+
+START_TEST(other_starts_are_not_called_unclean)
+{
+    start_on(1, 2);
+    send_event(2, YK_EVENT_STOPPING); /* its bye is lost */
+    send_event(2, YK_EVENT_STARTED);
+    pass(1);
+    snoop_bye(&rig, "tv");
+    follow();
+    send_event(2, YK_EVENT_STARTED);
+    pass(1);
+    send_event(3, YK_EVENT_STARTED); /* a clone */
+    pass(1);
+    send_event(2, YK_EVENT_STARTED); /* a clone behind the same relay */
+    tv.traits.address = (struct yk_host_address){.ip = {10, 1, 0, 7}, .prefix = 24};
+    pass(1);
+    set_cable(false); /* which hides a bye */
+    pass(2);
+    set_cable(true);
+    send_event(2, YK_EVENT_STARTED);
+    pass(1);
+    ck_assert_ptr_null(strstr(lines, UNCLEAN));
+    lines[0] = '\0';
+    stop();
+}
+END_TEST
+
+START_TEST(the_original_gets_time_to_return_when_its_clone_stops)
+{
+    struct yk_frame dropped = {.type = YK_TYPE_BYE, .seq = 3};
+
+    start_on(1, 2);
+    rig.from.ip[3] = cam_host;
+    snoop_two_senders(&rig, "cam");
+    pass(1);
+    ck_assert_ptr_nonnull(strstr(lines, "[duplicate-id]"));
+    lines[0] = '\0';
+    rig.from.ip[3] = cam_host;
+    snoop_bye(&rig, "cam");
+    follow();
+    cam.role = YK_ROLE_NONE;
+    pass(15);
+    expect("");
+    rig.from.ip[3] = cam_host + 1;
+    dropped.ts_ms = (int64_t)(rig.seq / YK_MS) + 15000;
+    ck_assert_int_eq(snoop_frame(&rig, "cam", &dropped), YK_DROP_STALE);
+    pass(6);
+    expect(
+        "cam Offline: control messages from cam at 10.0.0.2 are dropped: another device used its "
+        "ID, and has stopped; restart it unless it returns within 10 s [offline]\n"
+        "tv Source offline: cam is offline [source-offline]\n");
+    stop();
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {a_switch_hides_the_states_that_it_passes_through,
@@ -415,6 +687,18 @@ int main(void)
                                   a_stream_conflict_begins_and_ends_for_both_sources,
                                   a_sender_with_another_key_is_told_once_and_within_a_limit,
                                   a_node_inherits_nothing_from_the_one_that_it_evicts,
+                                  a_lost_carrier_blames_nobody_and_dates_no_change,
+                                  a_node_that_dies_in_a_gap_is_told_afterwards,
+                                  a_gap_ends_40_s_after_the_carrier_returns,
+                                  a_flapping_link_postpones_no_report_for_ever,
+                                  this_hosts_nodes_are_told_throughout_a_gap,
+                                  without_an_address_this_hosts_nodes_are_not_blamed_either,
+                                  a_fault_that_screens_show_does_not_end_in_a_gap,
+                                  a_switch_whose_answer_a_gap_may_hide_has_not_failed,
+                                  a_clock_that_is_set_back_is_a_gap_while_frames_are_dropped,
+                                  a_start_without_a_stop_is_told,
+                                  other_starts_are_not_called_unclean,
+                                  the_original_gets_time_to_return_when_its_clone_stops,
                                   NULL};
 
     return suite_main("history", tests);
