@@ -1,5 +1,8 @@
 """A host or switcher that is down is one problem in `yoke list`, in alerts and on both pages."""
 
+import signal
+
+import agent
 import case
 from case import equal
 from crowd import Crowd
@@ -82,6 +85,22 @@ def test_a_dead_host_with_twelve_receivers_is_one_problem(lab: Lab) -> None:
         [("host-down", address, 12)],
         "the alerts",
     )
+
+
+def test_a_host_with_an_old_key_is_not_taken_for_a_dead_one(lab: Lab) -> None:
+    venue, rack = Venue(lab, {}, ["Sport"], real=False), Folder(lab.host("rack"))
+    rack.key_file = agent.key_file(lab.agent_dir, name="rack.psk")
+    for screen in BAR:
+        rack.add_screen(screen)
+    process = rack.start()
+    venue.control.wait_heard(*BAR)
+    with venue.page() as anna:
+        rack.key_file.write_text("a key that the site no longer accepts\n")
+        process.signal(signal.SIGHUP)
+        wait_one_problem(anna, len(BAR))
+        anna.wait_text("#problems .card", "as after a missed key rotation. If that host belongs to this site, install")
+        anna.keys("Escape")
+        anna.does("[data-screen=tv-1]", "[data-source=sport]", answer="probably missed a key rotation")
 
 
 def test_a_dead_switcher_is_one_problem(lab: Lab) -> None:

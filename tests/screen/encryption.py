@@ -227,6 +227,23 @@ def test_a_key_rotation_keeps_the_picture_and_no_key_stops_it(lab: Lab) -> None:
     case.refused(case.run_agent(site.encoder, "--check"), 78, "driver.encrypt", "site key")
 
 
+def test_a_screen_that_missed_a_round_of_a_key_rotation_is_told_from_a_broken_source(lab: Lab) -> None:
+    site = Site(lab)
+    first, second, _ = key_rounds(lab, site.encoder)
+    set_keys(site.encoder, first)
+    set_keys(site.encoder, second)
+
+    def has_lost_the_source() -> bool:
+        verdicts = {node["id"]: node["verdict"] or {} for node in site.encoder.yoke("list", "--json").json()}
+        case.true(verdicts[ID].get("label") not in ("Invalid stream", "Network fault"), verdicts)
+        return verdicts[ID].get("code") == "source-unreachable" and not verdicts["red"]
+
+    wait_for("the screen has lost its healthy source", has_lost_the_source)
+    case.true("Missed key rotation" in site.encoder.yoke("why", ID).out, "the cause in yoke why")
+    set_keys(site.decoder, first)
+    site.wait_playing()
+
+
 def test_a_key_rotation_keeps_the_fallback(lab: Lab) -> None:
     site = Site(lab)
     change(site.decoder, "fallback=red")

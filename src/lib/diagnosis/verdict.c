@@ -314,8 +314,10 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
         verdict.owner = YK_BLAME_SOURCE;
     }
     verdict.is_routed = verdict.fault == YK_FAULT_NO_STREAM && are_apart(source, screen);
-    verdict.lacks_key =
-        verdict.fault == YK_FAULT_SOURCE_UNREACHABLE && yk_may_lack_key(screen, source->key);
+    /* An encrypted source changes its stream key some seconds before the screen misses it. */
+    verdict.lacks_key = (verdict.fault == YK_FAULT_SOURCE_UNREACHABLE ||
+                         verdict.fault == YK_FAULT_DECRYPTION_FAILED) &&
+                        yk_may_lack_key(screen, source->key);
     return verdict;
 }
 
