@@ -2,6 +2,7 @@
 
 import time
 
+import agent
 import case
 from case import equal, exits, true
 from lab import wait_for
@@ -152,3 +153,51 @@ def test_a_healed_partition_agrees_on_the_highest_version(lab):
     observer = case.observe(lab)
     observer.wait("announcements", "ann", "dec", count=2)
     equal(dec.status()["self"]["pairing"], mark, "pairing after the partition")
+
+
+def waiting_of(at, consumer):
+    """What yoke list and yoke why tell of a switch that waits: their JSON member, and their text."""
+    node = next(node for node in at.yoke("list", "--json").json() if node["id"] == consumer)
+    equal(at.yoke("why", consumer, "--json").json()[-1]["waiting"], node["waiting"], "the member of yoke why")
+    texts = [[line for line in at.yoke(*words).out.splitlines() if "when it returns" in line]
+             for words in (["list"], ["why", consumer])]
+    equal([len(lines) for lines in texts], [node["waiting"] is not None] * 2, f"the lines {texts}")
+    return node, sum(texts, [])
+
+
+def test_a_switch_that_waits_for_an_offline_screen_is_shown_until_it_returns(lab):
+    enc, dec = case.encoder(lab), case.decoder(lab)
+    case.encoder(lab, "cam", enc.host, media={"of": "cam"})
+    case.wait_both(enc, dec)
+    case.pair(enc, "dec", "enc")
+    dec.stop()
+    enc.wait_status("dec has left", lambda status: any(n["id"] == "dec" and not n["live"] for n in status["nodes"]))
+    equal(waiting_of(enc, "dec")[0]["waiting"], None, "a switch that the screen has applied")
+
+    exits(enc.yoke("unpair", "dec", "--timeout", "1"), 69, "unpair")
+    node, lines = waiting_of(enc, "dec")
+    true(node["waiting"]["producer"] is None and all("will be unpaired" in line for line in lines), lines)
+
+    version = absent_pair(enc, "dec", "cam", "--blind")["version"]
+    node, lines = waiting_of(enc, "dec")
+    equal((node["pairing"]["producer"], node["waiting"]), ("enc", {"producer": "cam", "version": version}), "dec")
+    true(all("gets cam" in line for line in lines), lines)
+
+    dec.start()
+    enc.wait_status("dec has cam", lambda status: any(n["id"] == "dec" and n["pairing"]["producer"] == "cam" for n in status["nodes"]))
+    equal(waiting_of(enc, "dec")[0]["waiting"], None, "after its return")
+
+
+def test_a_host_without_an_agent_does_not_take_an_offline_screen_for_a_typing_error(lab):
+    enc, laptop = case.encoder(lab), lab.host("laptop")
+    online, offline = case.decoder(lab, "tv-1", name="Bar left"), case.decoder(lab, "tv-2", name="Bar loft")
+    case.wait_both(enc, online)
+    case.wait_both(enc, offline)
+    for _ in range(2):
+        case.pair(enc, "tv-2", "enc")
+    offline.stop()
+    for word, status, text in (("tv-2", 69, "run the command again"), ("Bar loft", 64, "is online")):
+        done = agent.yoke(laptop, "pair", word, "enc", "--timeout", "6", "--config", enc.config_file)
+        case.refused(done, status, text, "the closest match is tv-1")
+        true("did you mean" not in done.err, done.err)
+    equal(waiting_of(enc, "tv-2")[0]["waiting"], None, "a switch with a guessed version, which the screen will ignore")

@@ -302,6 +302,21 @@ struct yk_version yk_observer_version(const struct yk_observer *observer,
     return version;
 }
 
+struct yk_pairing yk_observer_waiting(const struct yk_observer *observer,
+                                      const struct yk_id *consumer)
+{
+    const struct yk_peer *peer = yk_peers_find(&observer->site.peers, consumer);
+    const struct yk_operation *newest[YK_OPERATIONS_MAX];
+
+    if (peer == NULL || peer->presence == YK_PRESENCE_LIVE || peer->role != YK_ROLE_CONSUMER ||
+        yk_operations_of(&observer->operations, consumer, newest) == 0 ||
+        newest[0]->answered != 0 ||
+        yk_version_compare(&newest[0]->version, &peer->pairing.version) <= 0) {
+        return (struct yk_pairing){0};
+    }
+    return (struct yk_pairing){.producer = newest[0]->producer, .version = newest[0]->version};
+}
+
 uint64_t yk_observer_discarded(const struct yk_observer *observer)
 {
     return observer->site.peers.evicted + observer->operations.discarded;

@@ -96,5 +96,9 @@ struct yk_slice yk_change_name(const struct yk_change *change);
  * "none" if that is not known. */
 struct yk_version yk_observer_version(const struct yk_observer *observer,
                                       const struct yk_id *consumer, struct yk_id *sender);
+/* The pairing that an offline consumer gets from the agents when it returns. Its version is zero
+ * when none waits, or the consumer is not known. */
+struct yk_pairing yk_observer_waiting(const struct yk_observer *observer,
+                                      const struct yk_id *consumer);
 /* How many nodes and operations were removed because a table was full. */
 uint64_t yk_observer_discarded(const struct yk_observer *observer);

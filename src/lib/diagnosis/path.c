@@ -553,6 +553,18 @@ static bool is_own_fault(enum yk_cause cause)
            cause == YK_CAUSE_ID_CONFLICT || cause == YK_CAUSE_CLOCK_AHEAD;
 }
 
+/* Comes first, because no check follows that of a screen that is offline. */
+static void note_waiting(struct yk_walk *walk)
+{
+    const struct yk_pairing *waiting = &walk->facts->waiting;
+    char text[YK_TROUBLE_MAX];
+
+    if (waiting->version.n > 0) {
+        yk_walk_unchecked(walk, "waiting", "", "%s %s", walk->facts->consumer.text,
+                          yk_waiting_text(text, walk->peers, &waiting->producer));
+    }
+}
+
 bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *facts)
 {
     const struct yk_peers *peers = &facts->site->peers;
@@ -579,6 +591,8 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
     checks->count = 0;
     checks->warned = NULL;
     checks->is_host_at_fault = checks->is_wall_incomplete = false;
+    checks->waiting = facts->waiting;
+    note_waiting(&walk);
     if ((facts->is_here && !check_host(&walk, is_own_fault)) ||
         !check_received(&walk, consumer, &facts->consumer, "heard") || !check_key(&walk) ||
         !check_one_sender(&walk, consumer) || !yk_walk_relayed_clock(&walk) ||

@@ -35,6 +35,7 @@ struct yk_path_facts {
     /* the consumer's record, for an agent whose own node it is; NULL: it is one of the site's */
     const struct yk_peer *self;
     struct yk_version newest;       /* the highest version known for the consumer */
+    struct yk_pairing waiting;      /* see yk_observer_waiting */
     const struct yk_findings *host; /* findings about this host */
     const char *key;                /* fingerprint of the site's key; "" in open mode */
     const char *network;            /* the network that is used, for messages */
@@ -55,11 +56,12 @@ struct yk_path_facts {
 struct yk_path_checks {
     struct yk_node_verdict verdict;
     bool is_of_source, is_usb;
-    struct yk_id playing;    /* see struct yk_condition */
-    yk_faults warnings;      /* of the node itself; they fail no check */
-    bool is_host_at_fault;   /* the broken check is a finding about this host */
-    bool is_wall_incomplete; /* also only a warning */
-    const char *warned;      /* the name of a check that found a problem but passed; NULL: none */
+    struct yk_id playing;      /* see struct yk_condition */
+    struct yk_pairing waiting; /* as in the facts */
+    yk_faults warnings;        /* of the node itself; they fail no check */
+    bool is_host_at_fault;     /* the broken check is a finding about this host */
+    bool is_wall_incomplete;   /* also only a warning */
+    const char *warned;        /* the name of a check that found a problem but passed; NULL: none */
     size_t count;
     struct yk_check checks[YK_PATH_CHECKS_MAX];
 };

@@ -465,6 +465,17 @@ bool yk_trouble_of(char *out, const struct yk_site *site, const struct yk_peer *
     return yk_verdict_text(out, site, peer, &verdict, now);
 }
 
+const char *yk_waiting_text(char *out, const struct yk_peers *peers, const struct yk_id *source)
+{
+    char label[YK_LABEL_MAX];
+
+    if (source->size == 0) {
+        return strcpy(out, "will be unpaired when it returns");
+    }
+    snprintf(out, YK_TROUBLE_MAX, "gets %s when it returns", yk_label(label, peers, source));
+    return out;
+}
+
 bool yk_playback_warning(char out[YK_PLAYBACK_TEXT_MAX], const struct yk_peer *peer,
                          enum yk_playback_feature feature)
 {

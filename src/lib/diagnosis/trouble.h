@@ -44,6 +44,9 @@ bool yk_trouble_describe(struct yk_trouble *trouble, const struct yk_site *site,
                          yk_time now, bool names_holder);
 /* The text without age and remedy; may be empty. */
 struct yk_slice yk_trouble_cause(const struct yk_trouble *trouble);
+/* Writes what an offline screen gets when it returns; see yk_observer_waiting. Returns `out`, which
+ * has YK_TROUBLE_MAX bytes. */
+const char *yk_waiting_text(char *out, const struct yk_peers *peers, const struct yk_id *source);
 /* Writes cause and remedy when an active screen announces that it lacks the feature. False when it
  * does not. */
 bool yk_playback_warning(char out[YK_PLAYBACK_TEXT_MAX], const struct yk_peer *peer,

@@ -17,6 +17,7 @@ struct yk_context {
     struct yk_path_filter path_filter;
     /* `site.self` is the origin of our own frames; empty: we send none. */
     struct yk_observer *observer;
+    bool has_agent; /* a local agent has told what it knows */
     /* A local agent has run long enough to know every node: nobody has to be waited for. */
     bool is_complete;
     /* Fingerprint of the other key that a local agent uses with our group; "": unknown. */

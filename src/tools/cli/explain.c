@@ -11,6 +11,9 @@
 #include "diagnosis/usb.h"
 #include "diagnosis/wall.h"
 
+/* Only an agent knows offline nodes, so without one, an unknown word may well be correct. */
+#define IF_MISTYPED "if you mistyped it, the closest match is %s"
+
 /* Counts the live nodes: those that can keep an intent for a consumer that is absent. */
 static unsigned count_live(const struct yk_request *operation)
 {
@@ -62,8 +65,12 @@ void yk_explain_unknown(struct yk_context *context, const char *word, enum yk_ro
     const struct yk_peers *peers = &context->observer->site.peers;
     char name[YK_NAME_BYTES_MAX + 1], label[YK_LABEL_MAX];
     struct yk_id id;
+    bool has_similar = yk_names_nearest(peers, word, role, &id, name);
 
-    if (yk_names_nearest(peers, word, role, &id, name)) {
+    if (has_similar && !context->has_agent) {
+        yk_print_error("\"%s\": no node with this ID or name is online; " IF_MISTYPED, word,
+                       yk_label(label, peers, &id));
+    } else if (has_similar) {
         yk_print_error("\"%s\": no node with this ID or name; did you mean %s?", word,
                        yk_label(label, peers, &id));
     } else if (peers->live_count > 0) {
@@ -258,10 +265,15 @@ static void explain_refusal(const struct yk_request *operation, const char *cons
 static void explain_absent(const struct yk_request *operation, struct yk_context *context,
                            const char *consumer)
 {
-    char label[YK_LABEL_MAX], next[YK_LABEL_MAX + 64];
+    char label[YK_LABEL_MAX], next[YK_LABEL_MAX + 128];
     unsigned count = count_live(operation);
+    bool has_similar =
+        yk_site_refused(&operation->observer->site, &operation->consumer.id, yk_now()) == NULL &&
+        find_nearest(operation, &operation->consumer, label);
 
-    if (find_nearest(operation, &operation->consumer, label)) {
+    if (has_similar && !context->has_agent) {
+        snprintf(next, sizeof next, "turn it on and run the command again; " IF_MISTYPED, label);
+    } else if (has_similar) {
         snprintf(next, sizeof next, "did you mean %s?", label);
     } else if (count == 0) {
         snprintf(next, sizeof next, "no other node is online to store the request");

@@ -212,7 +212,8 @@ const struct yk_verb yk_verb_list = {
              "\n"
              "ADDRESS is the agent's host, and DEVICE the appliance that it controls. The list\n"
              "ends with one line per problem: the node to check and the screens that it\n"
-             "affects. A TV that was switched off is marked, but not counted as a problem.\n",
+             "affects. A TV that was switched off is marked, but not counted as a problem.\n"
+             "An offline screen has a line for a switch that it will get when it returns.\n",
     .exit_statuses = "  0   success, even if no nodes were found\n"
                      "  64  invalid command line\n"
                      "  70  internal error, or cannot write to standard output\n"

@@ -451,7 +451,8 @@ void yk_local_learn(struct yk_local *local, struct yk_context *context)
     if (local->agents > 0) {
         yk_context_found_site(context);
     }
-    context->is_complete = local->agents > 0 && local->up_longest >= YK_LISTEN_TIME;
+    context->has_agent = local->agents > 0;
+    context->is_complete = context->has_agent && local->up_longest >= YK_LISTEN_TIME;
 }
 
 static bool knows_isolation(const struct yk_local *local)

@@ -234,6 +234,7 @@ static int walk(struct run *run, const struct yk_options *options, struct yk_ref
         yk_arrival_check(&run->facts, run->player, run->cause, sizeof run->cause);
     }
     run->facts.newest = yk_observer_version(run->context->observer, &run->facts.consumer, NULL);
+    run->facts.waiting = yk_observer_waiting(run->context->observer, &run->facts.consumer);
     run->facts.now = yk_now();
     whole = yk_path_check(&run->checks, &run->facts);
     add_last_line(run);

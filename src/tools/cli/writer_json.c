@@ -85,6 +85,19 @@ static void problem(struct yk_json_writer *line, const struct yk_problem *proble
     yk_json_close(line, '}');
 }
 
+static void waiting(struct yk_json_writer *line, struct yk_pairing pairing)
+{
+    if (pairing.version.n == 0) {
+        yk_line_null(line, "waiting");
+        return;
+    }
+    yk_json_key(line, "waiting");
+    yk_json_open(line, '{');
+    yk_line_name(line, "producer", pairing.producer.text);
+    yk_line_version(line, &pairing.version);
+    yk_json_close(line, '}');
+}
+
 static void node(FILE *out, const struct yk_roster *roster, const struct yk_peer *peer)
 {
     uint8_t bytes[YK_LINE_MAX];
@@ -107,6 +120,7 @@ static void node(FILE *out, const struct yk_roster *roster, const struct yk_peer
     problem(&line, yk_problem_of(&roster->problems, &peer->entry.id));
     yk_faults_write(&line, "warnings", condition.warnings);
     yk_line_name(&line, "playing", condition.playing.text);
+    waiting(&line, yk_observer_waiting(roster->context->observer, &peer->entry.id));
     if (yk_wall_report(&wall, roster->problems.peers, peer) && wall.gaps > 0) {
         yk_line_bool(&line, "wall_incomplete", true);
     }
@@ -150,6 +164,7 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
     yk_line_name(&line, "showing", checks->verdict.fallback.text);
     yk_faults_write(&line, "warnings", checks->warnings);
     yk_line_name(&line, "playing", checks->playing.text);
+    waiting(&line, checks->waiting);
     if (checks->is_wall_incomplete) {
         yk_line_bool(&line, "wall_incomplete", true);
     }

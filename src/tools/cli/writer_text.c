@@ -112,11 +112,15 @@ static void print_reasons(FILE *out, const struct yk_roster *roster, const struc
     char reason[YK_TROUBLE_MAX];
     const struct yk_site *site = &roster->context->observer->site;
     struct yk_condition condition = yk_condition_of(&site->peers, peer);
+    struct yk_pairing waiting = yk_observer_waiting(roster->context->observer, &peer->entry.id);
     struct yk_wall_report wall;
     struct yk_notes notes;
 
     if (yk_verdict_text(reason, site, peer, &condition.verdict, roster->now)) {
         yk_print(out, "    %s [%s]", reason, yk_fault_info(condition.verdict.fault)->code);
+    }
+    if (waiting.version.n > 0) {
+        yk_print(out, "    %s", yk_waiting_text(reason, &site->peers, &waiting.producer));
     }
     yk_notes_of(&notes, &site->peers, peer, &condition);
     for (size_t i = 0; i < notes.count; i++) {

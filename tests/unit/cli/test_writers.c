@@ -85,7 +85,8 @@ START_TEST(a_node_line_has_the_members_of_the_contract)
            "\"detail\":\"the device reported an error\","
            "\"remedy\":\"check the log of yoke-agent@dec-1\"},"
            "\"problem\":{\"id\":\"dec-1\",\"name\":\"Room 3\",\"device\":null,"
-           "\"code\":\"driver-failed\",\"screens\":1},\"warnings\":[],\"playing\":null}\n");
+           "\"code\":\"driver-failed\",\"screens\":1},\"warnings\":[],\"playing\":null,\"waiting\":"
+           "null}\n");
 }
 END_TEST
 
@@ -101,7 +102,8 @@ START_TEST(what_is_unknown_is_null_and_an_array_stays_an_array)
            "\"driver_status\":null,\"faults\":[],"
            "\"live\":true,\"age_ms\":0,\"address\":null,\"also_at\":null,"
            "\"key\":null," NO_TRAITS "\"clock_ahead_ms\":null,"
-           "\"stream\":null,\"verdict\":null,\"problem\":null,\"warnings\":[],\"playing\":null}\n");
+           "\"stream\":null,\"verdict\":null,\"problem\":null,\"warnings\":[],\"playing\":null,"
+           "\"waiting\":null}\n");
 }
 END_TEST
 
