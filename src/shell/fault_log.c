@@ -48,7 +48,8 @@ static void log_entry(void *owner, const struct yk_history_entry *entry)
 static void repeat(struct yk_agent_node *node, struct yk_history_entry entry)
 {
     struct yk_log_source shared = yk_agent_shared_log(node);
-    char text[YK_HISTORY_TEXT_MAX], others[48] = "";
+    char text[YK_HISTORY_TEXT_MAX], others[48] = "", line[YK_PROCESS_QUOTE_MAX];
+    char quote[sizeof line + 32] = "";
     unsigned count = 0;
 
     for (struct yk_agent_node *each = node->agent->nodes; each != NULL; each = each->next) {
@@ -60,8 +61,12 @@ static void repeat(struct yk_agent_node *node, struct yk_history_entry entry)
     if (count > 0) {
         snprintf(others, sizeof others, " (and for %u more)", count);
     }
-    yk_log_kind_from(&shared, YK_LOG_WARNING, "unresolved", "unresolved%s: %s", others,
-                     describe(text, node, entry, YK_HISTORY_FAULT));
+    yk_driver_host_last_line(&node->host, line);
+    if (line[0] != '\0') { /* `yoke report` cuts the line after "command printed" */
+        snprintf(quote, sizeof quote, "; its command printed \"%s\"", line);
+    }
+    yk_log_kind_from(&shared, YK_LOG_WARNING, "unresolved", "unresolved%s: %s%s", others,
+                     describe(text, node, entry, YK_HISTORY_FAULT), quote);
 }
 
 void yk_fault_log_check(struct yk_agent_node *node, yk_time now)

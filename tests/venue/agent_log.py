@@ -11,6 +11,7 @@ from lab import PATIENCE, wait_for
 from matrix import Matrix
 from node_folder import Folder
 from service_manager import Manager
+from switchers import add_scripted
 
 PLAYER = 'echo "opening the display"; status=$(cat "$0"); [ "$status" ] && exit "$status"; exec sleep infinity'
 
@@ -99,7 +100,10 @@ def test_a_lasting_fault_is_repeated_hourly_and_once_for_a_switcher(lab):
     before = lines(log)
     wait_retries(log, 2, "sky:")
     wait_retries(log, 1, "tv-1:")
-    equal([line for line in lines(log)[len(before) :] if "raw answer" not in line], [], "the lines of retries")
+    later = [line for line in lines(log)[len(before) :] if "raw answer" not in line]
+    causes = [line.partition(": bar")[2] for line in lines(log, "driver command: bar")]  # a reset, or an empty reply
+    equal([line for line in later if "driver command: bar" not in line], [], "the lines of retries")
+    equal(sorted(causes), sorted(set(causes)), "the switcher's causes")
 
     clock.leap(3600)
     wait_lines(log, "unresolved (and for 11 more): Switcher offline", levels=["warning"])
@@ -109,3 +113,67 @@ def test_a_lasting_fault_is_repeated_hourly_and_once_for_a_switcher(lab):
     wait_lines(log, "sky: cleared: No signal")
     equal(len(lines(log, "unresolved")), 2, f"repetitions: {log.log()}")
     wait_for("a healthy status line", lambda: manager.status() == "nodes: 14 active", explain=manager.status)
+
+
+class Changing:
+    """A program that fails, each time as fails() or does() has last said."""
+
+    def __init__(self, lab):
+        self.script, self.clock = lab.dir / "script", Clock(lab, "changing")
+        self.driver = {"type": "igmp", "command": ["sh", str(self.script)]}
+        self.fails("HTTP error 401")
+
+    def does(self, text):
+        new = self.script.with_suffix(".new")
+        new.write_text(text)
+        new.replace(self.script)
+
+    def fails(self, cause):
+        """Prints a banner beyond the log's rate limit, the cause, and always the same last line."""
+        self.does(f"""for part in g h i j k l m n o p q r; do echo "has part $part"; done
+                      echo "$(date +%T.%N) [tcp @ 0x55$$c0] pid $$: {cause}"
+                      echo "Input/output error"; exit 1""")
+
+    def check(self, log, works):
+        wait_lines(log, " output: ", "error 401")
+        self.fails("HTTP error 404")
+        wait_lines(log, " output: ", "error 404")
+        ends = len(lines(log, "again: ", "Input/output error", levels=["debug"]))
+        wait_lines(log, "again: ", "Input/output error", count=ends + 2, levels=["debug"])
+        equal([len(lines(log, cause)) for cause in ("error 401", "error 404")], [1, 1], log.log())
+        equal(len(warnings(log, "Input/output error")), 1, f"the warnings: {log.log()}")
+
+        self.does("echo 'rtsp://admin:Hunter2@camera: unknown name'; exit 1")
+        wait_lines(log, "unknown name", levels=["warning"])
+        self.clock.leap(3600)
+        wait_lines(log, "unresolved", 'its command printed "rtsp://camera: unknown name"', levels=["warning"])
+        wait_lines(log, " output: ", "unknown name", count=2)
+        equal(warnings(log, "Hunter2"), [], "warnings with a password")
+
+        self.does(f"echo 'continuing without sound'; {works}")
+        wait_lines(log, " output: continuing without sound")
+
+
+def test_each_new_cause_of_an_encoder_is_logged_once(lab):
+    program = Changing(lab)
+    source = case.encoder(lab, driver=program.driver, more={"log_level": "debug"}, start=False)
+    source.start(env=program.clock.env)
+    program.check(source.process, "exec sleep infinity")
+
+
+def test_each_new_cause_of_a_player_is_logged_once(lab):
+    program = Changing(lab)
+    source = case.encoder(lab, driver={"type": "igmp"}, start=False)
+    screen = case.decoder(lab, driver=program.driver, more={"log_level": "debug"}, start=False)
+    for node in (source, screen):
+        node.start(env=program.clock.env)
+    screen.wait_hears("enc")
+    exits(screen.yoke("pair", "dec", "enc"), 0, "pair")
+    program.check(screen.process, "exec sleep infinity")
+
+
+def test_each_new_cause_of_a_switcher_is_logged_once(lab):
+    program, folder = Changing(lab), Folder(lab.host("bar"))
+    add_scripted(folder, "matrix", f". {program.script}")
+    folder.change("matrix", log_level="debug")
+    program.check(folder.start(program.clock.env), "echo out=in")

@@ -27,6 +27,9 @@ ffmpeg output: zq9
 ffmpeg exited with status 1 after 0.1 s: zq9
 the "on" command failed with exit status 1: zq9; check it
 the "status" command printed "zq9"
+bar: the program printed no line OUTPUT=INPUT: zq9
+bar: the program printed more than 10000 lines: zq9
+unresolved: Failed: sh exited with status 1 after 0.1 s [process-failed]; its command printed "zq9"
 """
 HARMLESS = (
     "a: yoke-encoder output: rtsp://10.0.5.30:554/...: wrong or missing user name or password; correct it",

@@ -136,7 +136,7 @@ void yk_switcher_begin_run(struct yk_switcher *switcher, struct yk_switcher_run 
     }
 }
 
-void yk_switcher_read_line(struct yk_switcher *switcher, const char *line)
+bool yk_switcher_read_line(struct yk_switcher *switcher, const char *line)
 {
     size_t name_size = strcspn(line, "= ");
     const char *input = line + name_size + (line[name_size] == '=');
@@ -146,7 +146,7 @@ void yk_switcher_read_line(struct yk_switcher *switcher, const char *line)
         input[size + strspn(input + size, " ")] != '\0') {
         snprintf(switcher->message, sizeof switcher->message, "%.*s",
                  (int)yk_utf8_cut(yk_slice_of(line), sizeof switcher->message - 1), line);
-        return;
+        return false;
     }
     switcher->has_routes = true;
     for (struct yk_switcher_output *at = switcher->outputs; at != NULL; at = at->next) {
@@ -160,6 +160,7 @@ void yk_switcher_read_line(struct yk_switcher *switcher, const char *line)
                                                                    : YK_SWITCHER_HAS_INPUT;
         }
     }
+    return true;
 }
 
 /* ---- a run ends */

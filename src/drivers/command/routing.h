@@ -119,8 +119,8 @@ void yk_switcher_reselect(struct yk_switcher *switcher, struct yk_switcher_outpu
 yk_time yk_switcher_deadline(const struct yk_switcher *switcher);
 /* Begins that run, and chooses its switches. */
 void yk_switcher_begin_run(struct yk_switcher *switcher, struct yk_switcher_run *run);
-/* Handles a line that the program has printed. */
-void yk_switcher_read_line(struct yk_switcher *switcher, const char *line);
+/* Handles a line that the program has printed. True when it is of the form OUTPUT=INPUT. */
+bool yk_switcher_read_line(struct yk_switcher *switcher, const char *line);
 /* `failure` follows "the program" in a sentence; NULL: it has exited with status 0. */
 void yk_switcher_end_run(struct yk_switcher *switcher, const char *failure, yk_time now);
 

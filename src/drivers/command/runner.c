@@ -7,6 +7,7 @@
 #include "base/command_member.h"
 #include "base/device_command.h"
 #include "base/handle.h"
+#include "drivers/run_log.h"
 
 #define LINES_MAX 10000 /* of one run */
 /* The only file beside the site key that the program may read. */
@@ -19,7 +20,7 @@ struct yk_switcher_runner {
     uv_timer_t timer;
     struct yk_process *process; /* NULL: the program is not running */
     unsigned lines;
-    struct yk_process_end last_end;
+    struct yk_run_log log;
     /* Set when the last member has left. */
     void (*left)(void *host);
     void *host;
@@ -45,19 +46,24 @@ static void wait_for_run(struct yk_switcher_runner *runner)
     yk_timer_start_at(&runner->timer, start_run, yk_switcher_deadline(&runner->switcher));
 }
 
-/* `is_new`: the program has ended in another way than the last time. */
-static void end_run(struct yk_switcher_runner *runner, const char *failure, bool is_new)
+static bool has_failed(const struct yk_switcher *switcher)
+{
+    return switcher->health == YK_SWITCHER_DOUBTFUL || switcher->health == YK_SWITCHER_DOWN;
+}
+
+static void end_run(struct yk_switcher_runner *runner, const char *failure)
 {
     const struct yk_driver_env *env = env_of(runner);
     struct yk_switcher *switcher = &runner->switcher;
-    bool was_down = switcher->health == YK_SWITCHER_DOWN;
+    bool was_down = switcher->health == YK_SWITCHER_DOWN, is_retry = has_failed(switcher);
 
     yk_switcher_end_run(switcher, failure, uv_hrtime());
-    if (switcher->health != YK_SWITCHER_UP && (!was_down || is_new)) {
-        env->log(env->host, YK_LOG_WARNING, "%s: the program %s%s%s", switcher->name.text,
-                 switcher->failure.cause, switcher->failure.last_line[0] != '\0' ? ": " : "",
-                 switcher->failure.last_line);
-    } else if (switcher->health == YK_SWITCHER_UP && was_down) {
+    if (has_failed(switcher)) {
+        yk_run_log_step(&runner->log, env, is_retry, YK_LOG_WARNING, "%s: the program %s%s%s",
+                        switcher->name.text, switcher->failure.cause,
+                        switcher->failure.last_line[0] != '\0' ? ": " : "",
+                        switcher->failure.last_line);
+    } else if (was_down) {
         env->log(env->host, YK_LOG_INFO, "%s: responds again", switcher->name.text);
     }
     for (struct yk_switcher_output *at = switcher->outputs; at != NULL; at = at->next) {
@@ -78,19 +84,26 @@ static void timer_closed(uv_handle_t *timer)
 static void process_ended(struct yk_switcher_runner *runner)
 {
     char failure[YK_DEVICE_COMMAND_CAUSE_MAX];
-    const struct yk_process_end *end = yk_process_end(runner->process);
-    bool has_failed = yk_device_command_failure(end, failure);
-    bool is_new = !yk_process_ended_alike(&runner->last_end, end);
+    bool is_failure = yk_device_command_failure(yk_process_end(runner->process), failure);
 
-    runner->last_end = *end;
     runner->process = NULL;
     if (runner->left != NULL) {
         uv_close((uv_handle_t *)&runner->timer, timer_closed);
     } else if (runner->lines > LINES_MAX) {
         snprintf(failure, sizeof failure, "printed more than %d lines", LINES_MAX);
-        end_run(runner, failure, is_new);
+        end_run(runner, failure);
     } else {
-        end_run(runner, has_failed ? failure : NULL, is_new);
+        end_run(runner, is_failure ? failure : NULL);
+    }
+}
+
+/* What a working program prints beside its routes is not logged, as it runs every few seconds. */
+static void read_line(struct yk_switcher_runner *runner, const char *line)
+{
+    struct yk_switcher *switcher = &runner->switcher;
+
+    if (!yk_switcher_read_line(switcher, line) && has_failed(switcher) && runner->left == NULL) {
+        yk_run_log_output(&runner->log, env_of(runner), true, switcher->name.text, line);
     }
 }
 
@@ -105,7 +118,7 @@ static void on_process(void *owner, enum yk_process_event event, const char *tex
     } else if (event == YK_PROCESS_OUTPUT && ++runner->lines > LINES_MAX) {
         yk_process_stop(runner->process);
     } else if (event == YK_PROCESS_OUTPUT) {
-        yk_switcher_read_line(&runner->switcher, YK_PROCESS_QUOTE(text));
+        read_line(runner, YK_PROCESS_QUOTE(text));
     }
 }
 
@@ -136,8 +149,9 @@ static void start_run(uv_timer_t *timer)
     runner->lines = 0;
     runner->process = yk_process_start(env->loop, argv, &how, runner, on_process, &why);
     if (runner->process == NULL) {
-        env->log(env->host, is_down ? YK_LOG_DEBUG : YK_LOG_WARNING, "%s", why.text);
-        end_run(runner, "cannot be started", false);
+        yk_run_log_step(&runner->log, env, has_failed(&runner->switcher), YK_LOG_WARNING, "%s",
+                        why.text);
+        end_run(runner, "cannot be started");
     }
 }
 

@@ -12,6 +12,7 @@
 #include "drivers/igmp/settings.h"
 #include "drivers/igmp/standby.h"
 #include "drivers/igmp/tv_channel.h"
+#include "drivers/run_log.h"
 #include "media/multicast.h"
 
 struct yk_igmp {
@@ -36,9 +37,11 @@ struct yk_igmp {
     struct yk_process *process;      /* NULL: no process, not even one that is ending */
     bool is_retrying;                /* the encoder is restarted until its input returns */
     struct {
-        struct yk_process_end end;    /* of the last process */
-        bool has_failed, is_repeated; /* it had not been asked to stop; nor had the one before */
+        struct yk_process_end end; /* of the last process */
+        bool has_failed;           /* it had not been asked to stop */
+        bool has_failed_young;     /* and had not recovered, so the next one is a retry */
         yk_time started_at;
+        struct yk_run_log log;
     } runs;
     bool ending;                /* the process has been asked to stop */
     struct yk_refusal failure;  /* why the last attempt failed; text "": it did not */

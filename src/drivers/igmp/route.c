@@ -34,7 +34,7 @@ void yk_igmp_release_route(struct yk_igmp *self)
 {
     leave(self);
     self->at.index = 0;
-    self->runs.has_failed = self->runs.is_repeated = false;
+    self->runs.has_failed = self->runs.has_failed_young = false;
     end_process(self);
 }
 
@@ -112,9 +112,8 @@ static bool is_young(const struct yk_igmp *self)
 
 static void note_end(struct yk_igmp *self, const struct yk_process_end *end)
 {
-    self->runs.is_repeated = self->runs.has_failed && !self->ending && is_young(self) &&
-                             yk_process_ended_alike(&self->runs.end, end);
     self->runs.has_failed = !self->ending;
+    self->runs.has_failed_young = !self->ending && is_young(self);
     self->runs.end = *end;
 }
 
@@ -129,9 +128,9 @@ void yk_igmp_last_line(void *context, char line[YK_PROCESS_QUOTE_MAX])
 }
 
 /* A restart each second must not flood the log. The node logs the fault itself. */
-static enum yk_log_level process_log_level(const struct yk_igmp *self, enum yk_log_level usual)
+static bool is_retry(const struct yk_igmp *self)
 {
-    return self->is_retrying || (self->runs.is_repeated && is_young(self)) ? YK_LOG_DEBUG : usual;
+    return self->is_retrying || (self->runs.has_failed_young && is_young(self));
 }
 
 static bool start_process(struct yk_igmp *self, const char *const argv[])
@@ -142,9 +141,9 @@ static bool start_process(struct yk_igmp *self, const char *const argv[])
     self->runs.started_at = uv_hrtime();
     how.folder = yk_igmp_settings_make_cache(&self->settings, &error);
     if (error != 0) {
-        self->env.log(self->env.host, process_log_level(self, YK_LOG_WARNING),
-                      "%s: %s; videos are encoded live until the source restarts", how.folder,
-                      strerror(error));
+        yk_run_log_step(&self->runs.log, &self->env, is_retry(self), YK_LOG_WARNING,
+                        "%s: %s; videos are encoded live until the source restarts", how.folder,
+                        strerror(error));
     }
     if (self->encoder != NULL) {
         char packet[YK_SOURCE_PACKET_MAX];
@@ -208,8 +207,8 @@ static bool ensure_process(struct yk_igmp *self)
     if (!ok) {
         return false;
     }
-    self->env.log(self->env.host, process_log_level(self, YK_LOG_INFO), "started %s pid %d",
-                  yk_process_name(self->process), (int)yk_process_id(self->process));
+    yk_run_log_step(&self->runs.log, &self->env, is_retry(self), YK_LOG_INFO, "started %s pid %d",
+                    yk_process_name(self->process), (int)yk_process_id(self->process));
     return true;
 }
 
@@ -282,13 +281,12 @@ static void process_ended(struct yk_igmp *self, const char *how)
     char reason[YK_PROCESS_HOW_MAX];
 
     yk_process_with_last_line(reason, self->process);
-    note_end(self, end);
     self->is_retrying = self->encoder != NULL && end->way == YK_PROCESS_EXITED &&
                         end->number == YK_EXIT_NOT_YET &&
                         yk_igmp_encoder_restart_soon(self->encoder);
-    self->env.log(self->env.host,
-                  process_log_level(self, self->ending ? YK_LOG_INFO : YK_LOG_WARNING), "%s",
-                  reason);
+    yk_run_log_step(&self->runs.log, &self->env, is_retry(self) && !self->ending,
+                    self->ending || self->is_retrying ? YK_LOG_INFO : YK_LOG_WARNING, "%s", reason);
+    note_end(self, end);
     self->process = NULL;
     if (self->closed != NULL) {
         self->closed(self->env.host);
@@ -324,8 +322,8 @@ static void on_process(void *context, enum yk_process_event event, const char *t
 
     switch (event) {
     case YK_PROCESS_OUTPUT:
-        self->env.log(self->env.host, process_log_level(self, YK_LOG_INFO), "%s output: %s",
-                      yk_process_name(self->process), text);
+        yk_run_log_output(&self->runs.log, &self->env, is_retry(self),
+                          yk_process_name(self->process), text);
         break;
     case YK_PROCESS_SETTLED:
         yk_igmp_report_state(self);

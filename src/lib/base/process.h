@@ -58,13 +58,6 @@ struct yk_process_end {
 const char *yk_process_quote(char out[YK_PROCESS_QUOTE_MAX], const char *line);
 #define YK_PROCESS_QUOTE(line) yk_process_quote((char[YK_PROCESS_QUOTE_MAX]){0}, (line))
 
-/* The same exit status, signal or errno, whatever the process wrote. */
-static inline bool yk_process_ended_alike(const struct yk_process_end *a,
-                                          const struct yk_process_end *b)
-{
-    return a->way == b->way && a->number == b->number && a->late == b->late;
-}
-
 /* Receives the events of a process. `text` is the line for OUTPUT, a sentence about how it
  * ended or why it could not start for ENDED, otherwise "". That sentence has none of its output, so
  * it may be announced. It is never called from inside a function of this header. */

@@ -28,6 +28,7 @@ static const struct rule {
     /* Quotations from a damaged file, and what the user's own commands print. */
     {"( near )'", false},
     {"([^ ] output: | after [0-9.]+ s: )", true},
+    {"( printed (no line OUTPUT=INPUT|more than [0-9]+ lines): )", false},
     {"((exit status [0-9]+|signal [0-9]+|was killed): |command printed )", false},
 };
 #define RULE_COUNT (sizeof rules / sizeof *rules)
