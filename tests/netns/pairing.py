@@ -31,7 +31,9 @@ def test_pair_is_saved_acknowledged_and_announced(lab):
     ack = observer.wait("the ack", "ack", "dec")
     equal(ack.frame["body"], {"version": result["version"], "applied": True, "reason": "applied"},
           "ack")
-    observer.wait("pairing-applied", "evt", "dec", lambda b: b["event"] == "pairing-applied")
+    applied = observer.wait("pairing-applied", "evt", "dec", lambda b: b["event"] == "pairing-applied")
+    equal(applied.frame["body"]["detail"], dec.saved()["pairing"], "the event, which does not name the sender")
+    dec.process.wait_log(f'pairing-applied {{"detail":"received from {intent.frame["origin"]} at {dec.host.address}",')
     observer.wait("media-up", "evt", "dec", lambda b: b["event"] == "media-up")
     announced = observer.wait("active announcement", "ann", "dec", lambda b: b["state"] == "active")
     equal(announced.frame["body"]["pairing"], {"producer": "enc", "version": result["version"]},

@@ -37,6 +37,7 @@ struct rig {
     yk_faults faults;    /* of the driver's next reports */
     yk_faults announced; /* in the last announcement */
     struct yk_ann last;  /* the last announcement; its slices are not valid */
+    char logged[160];    /* the start of the local log's last pairing-applied */
     char note[160];      /* the start of the last local note's detail */
     unsigned polls, reselects;
     unsigned key_frame_requests; /* in its announcements */

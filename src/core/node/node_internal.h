@@ -57,6 +57,11 @@ struct yk_node {
     struct yk_site site;
     struct yk_intents intents;
     struct yk_barrier barrier;
+    struct yk_intent_sender {
+        struct yk_version version;
+        struct yk_id origin;
+        struct yk_address from;
+    } senders[4]; /* of the latest new intents for this node, newest first; for the local log */
     struct yk_rng rng;
     struct yk_pairing restored;  /* from the state file */
     struct yk_consumer consumer; /* one of the two is used, depending on options.role */

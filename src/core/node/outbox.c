@@ -101,25 +101,37 @@ static struct yk_slice write_detail(struct yk_outbox *outbox, const char *key,
     return keep(outbox, writer.size);
 }
 
-static void send_event(struct yk_outbox *outbox, enum yk_event event, struct yk_slice detail)
+static void send_event(struct yk_outbox *outbox, enum yk_event event, struct yk_slice detail,
+                       struct yk_slice logged)
 {
     struct yk_frame frame = {.type = YK_TYPE_EVT};
 
     frame.as.evt.event = event;
     frame.as.evt.detail = detail;
-    log_locally(outbox, event, detail);
+    log_locally(outbox, event, logged);
     yk_outbox_send(outbox, &frame);
 }
 
 void yk_outbox_event(struct yk_outbox *outbox, enum yk_event event, const struct yk_id *producer,
                      struct yk_slice text)
 {
-    send_event(outbox, event, write_detail(outbox, "producer", producer, text));
+    struct yk_slice detail = write_detail(outbox, "producer", producer, text);
+
+    send_event(outbox, event, detail, detail);
 }
 
-void yk_outbox_event_raw(struct yk_outbox *outbox, enum yk_event event, struct yk_slice detail)
+void yk_outbox_event_raw(struct yk_outbox *outbox, enum yk_event event, struct yk_slice detail,
+                         const char *remark)
 {
-    send_event(outbox, event, copy_into(outbox, detail));
+    struct yk_slice logged = {room(outbox), 0}, rest = detail;
+
+    if (remark[0] != '\0') { /* {"detail": remark} and the detail become one object */
+        logged = write_detail(outbox, NULL, NULL, yk_slice_of(remark));
+        room(outbox)[-1] = ',';
+        rest = (struct yk_slice){detail.data + 1, detail.size - 1};
+    }
+    logged.size += copy_into(outbox, rest).size;
+    send_event(outbox, event, detail, logged);
 }
 
 void yk_outbox_note(struct yk_outbox *outbox, enum yk_event note, const struct yk_id *node,

@@ -1,6 +1,7 @@
 #include "core/node/node_internal.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "core/wire/node_event.h"
 
@@ -20,15 +21,48 @@ static bool can_never_succeed(enum yk_reason reason)
            reason == YK_REASON_UNKNOWN_PRODUCER;
 }
 
+static const struct yk_intent_sender *find_sender(const struct yk_node *node,
+                                                  const struct yk_version *version)
+{
+    for (size_t i = 0; i < sizeof node->senders / sizeof *node->senders; i++) {
+        if (yk_version_compare(&node->senders[i].version, version) == 0) {
+            return &node->senders[i];
+        }
+    }
+    return NULL;
+}
+
+static void note_sender(struct yk_node *node, const struct yk_frame *frame, struct yk_address from)
+{
+    const struct yk_intent *intent = &frame->as.intent;
+
+    if (yk_id_equal(&intent->consumer, &node->options.id) &&
+        find_sender(node, &intent->version) == NULL) {
+        memmove(node->senders + 1, node->senders, sizeof node->senders - sizeof *node->senders);
+        node->senders[0] = (struct yk_intent_sender){intent->version, frame->origin,
+                                                     yk_relays_locate(&node->site.relays, from)};
+    }
+}
+
+/* The sender may only have repeated another's request, so the event does not name it. */
 static void report_applied(struct yk_node *node, const struct yk_pairing *pairing)
 {
+    const struct yk_intent_sender *sender = find_sender(node, &pairing->version);
+    char remark[YK_ID_MAX + 64] = "";
     uint8_t bytes[YK_FRAME_MAX / 2];
     struct yk_json_writer writer;
 
+    if (sender != NULL) {
+        const uint8_t *ip = sender->from.ip;
+
+        snprintf(remark, sizeof remark, "received from %s %s %u.%u.%u.%u", sender->origin.text,
+                 sender->from.network == YK_OWN_NETWORK ? "at" : "through the relay", ip[0], ip[1],
+                 ip[2], ip[3]);
+    }
     yk_json_writer_init(&writer, bytes, sizeof bytes);
     yk_pairing_write(&writer, pairing);
     yk_outbox_event_raw(&node->outbox, YK_EVENT_PAIRING_APPLIED,
-                        (struct yk_slice){bytes, writer.size});
+                        (struct yk_slice){bytes, writer.size}, remark);
 }
 
 void yk_node_commit(struct yk_node *node, const struct yk_intent *intent)
@@ -363,6 +397,9 @@ void yk_node_receive(struct yk_node *node, struct yk_slice bytes, struct yk_addr
         return;
     }
     if (drop == YK_DROP_NONE) {
+        if (frame.type == YK_TYPE_INTENT) {
+            note_sender(node, &frame, from);
+        }
         compare_clocks(node, &frame);
         handle(node, &frame, &change);
     }

@@ -37,6 +37,33 @@ START_TEST(pair_acknowledges_only_after_the_save_then_events_then_announces)
 }
 END_TEST
 
+static void hear_unpair(const char *sender, uint64_t n)
+{
+    struct yk_frame frame = {.type = YK_TYPE_INTENT};
+
+    frame.as.intent = (struct yk_intent){.op = YK_OP_UNPAIR,
+                                         .consumer = {.size = 5, .text = "dec-1"},
+                                         .version = {n, {.size = 4, .text = "op-b"}}};
+    rig_hear(&rig, sender, &frame);
+}
+
+START_TEST(the_log_names_the_first_sender_of_each_intent_also_after_a_failed_save)
+{
+    rig_start_paired(&rig);
+    rig.hold_saves = true;
+    hear_unpair("anna", 8);
+    hear_unpair("repeater", 8);
+    hear_unpair("ben", 9);
+    rig_saved(&rig, true);
+    ck_assert_ptr_nonnull(strstr(rig.logged, "{\"detail\":\"received from anna at "));
+    ck_assert_ptr_nonnull(strstr(rig.logged, "\",\"producer\":null,\"version\":[8,\"op-b\"]}"));
+    rig_saved(&rig, false);
+    rig_pass(&rig, 4 * YK_SECOND);
+    rig_saved(&rig, true);
+    ck_assert_ptr_nonnull(strstr(rig.logged, "received from ben at "));
+}
+END_TEST
+
 START_TEST(failed_save_keeps_the_previous_pairing_and_acknowledges_nothing)
 {
     rig_start_paired(&rig);
@@ -248,6 +275,7 @@ int main(void)
     const TTest *const tests[] = {
         startup_saves_a_reservation_before_it_announces,
         pair_acknowledges_only_after_the_save_then_events_then_announces,
+        the_log_names_the_first_sender_of_each_intent_also_after_a_failed_save,
         failed_save_keeps_the_previous_pairing_and_acknowledges_nothing,
         intent_whose_save_failed_is_applied_when_the_disk_is_well_though_nobody_else_heard_it,
         unknown_and_repeated_feedback_of_a_save_is_ignored,
