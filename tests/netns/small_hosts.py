@@ -174,3 +174,5 @@ def test_other_hosts_see_a_full_card_and_its_source_keeps_playing(lab):
     equal(listed(dec, "dec")["verdict"], None, "the verdict of its screen")
     enc.host.run(["rm", enc.state_dir / "filler"])
     wait_verdict(dec, "enc", None)
+    errors = [line for line in enc.process.log().splitlines() if line.split()[1] == "error"]
+    equal(["No space left" in line for line in errors], [True], f"one error, with the cause: {errors}")

@@ -233,7 +233,6 @@ void yk_log_kind_from(const struct yk_log_source *source, enum yk_log_level leve
 static enum yk_log_level event_level(enum yk_event event)
 {
     switch (event) {
-    case YK_NOTE_SAVE_FAILED:
     case YK_NOTE_SEQ_EXHAUSTED:
     case YK_NOTE_ID_CONFLICT:
     case YK_NOTE_TWO_SENDERS:
@@ -269,6 +268,7 @@ static enum yk_log_level event_level(enum yk_event event)
     case YK_NOTE_REISSUED:
     case YK_NOTE_CLOCK_LEVEL:
         return YK_LOG_INFO;
+    case YK_NOTE_SAVE_FAILED: /* comes at each retry; the agent logs the cause and the recovery */
     case YK_EVENT_NONE:
     case YK_EVENT_END:
         break;
