@@ -181,6 +181,18 @@ def test_hostile_names_and_media_are_only_text(lab):
         true("\u0301" * 4 in text and "\u0301" * 5 not in text, "marks are not piled up")
 
 
+def test_a_sender_with_another_key_is_named_and_healthy_nodes_get_no_events(lab):
+    observer, (enc, _) = case.observe(lab), pair_of(lab)
+    with page(Monitor(lab)) as seen:
+        stranger = lab.host("stranger")
+        case.join(lab, stranger, "cam", "producer", key=b"another key")
+        seen.wait_text("#monitor-messages", f"Senders with another key cam at {stranger.address}")
+        observer.wait("a report of drops", "evt", "enc", lambda body: body["event"] == "rx-drop", observer.mark())
+        enc.stop()
+        seen.wait_text("#monitor-events", "Shutting down")
+        true("drop" not in seen.text("#monitor-events").lower(), seen.text("#monitor-events"))
+
+
 def test_what_is_wrong_with_the_key_is_said_without_the_words_of_video(lab):
     key = b"another key"
     watch, crowd = Monitor(lab, key=key), crowd_of(lab, 1, 0)

@@ -4,6 +4,7 @@
 
 #include "base/natural.h"
 #include "diagnosis/condition.h"
+#include "diagnosis/location.h"
 #include "diagnosis/media.h"
 #include "diagnosis/trouble.h"
 #include "monitor/change_json.h"
@@ -36,6 +37,7 @@ bool yk_http_view_init(struct yk_http_view *view, struct yk_refusal *why)
 void yk_http_view_fini(struct yk_http_view *view)
 {
     yk_event_log_fini(&view->event_log);
+    yk_event_log_fini(&view->recent);
     free(view->memory);
 }
 
@@ -108,6 +110,22 @@ static void write_notes(const struct yk_http_view *view, struct yk_json_writer *
 
 /* ---- frames */
 
+static void write_other_keys(const struct yk_http_view *view, struct yk_json_writer *line)
+{
+    const struct yk_site *site = &view->observer->site;
+    const struct yk_refused *refused = NULL;
+
+    yk_json_key(line, "other_keys");
+    yk_json_open(line, '[');
+    while ((refused = yk_site_next_refused(site, YK_REFUSED_KEY, refused, view->at.now)) != NULL) {
+        yk_json_open(line, '{');
+        yk_line_name(line, "id", refused->origin.text);
+        yk_line_name(line, "from", YK_SENDER_TEXT(refused->from));
+        yk_json_close(line, '}');
+    }
+    yk_json_close(line, ']');
+}
+
 static void write_frames(const struct yk_http_view *view, struct yk_json_writer *line)
 {
     const struct yk_reception *reception = view->reception;
@@ -124,6 +142,7 @@ static void write_frames(const struct yk_http_view *view, struct yk_json_writer 
         yk_line_unsigned(line, yk_drop_name((enum yk_drop)drop), drops[drop]);
     }
     yk_json_close(line, '}');
+    write_other_keys(view, line);
     write_tenths(line, "heard_per_s", yk_rates_tenths(&view->rates, &view->rates.received));
     write_tenths(line, "dropped_per_s", yk_rates_tenths(&view->rates, &view->rates.dropped));
     yk_line_unsigned(line, "lost_before_reading", reception->kernel_drops);
@@ -288,12 +307,12 @@ static void put_operations(const struct yk_http_view *view, FILE *out)
 
 static void put_events(const struct yk_http_view *view, FILE *out)
 {
-    uint64_t newest = view->event_log.newest;
+    uint64_t newest = view->recent.newest;
     uint64_t number = newest > YK_VIEW_EVENTS_MAX ? newest - YK_VIEW_EVENTS_MAX + 1 : 1;
     const char *between = "";
 
     for (; number <= newest; number++) {
-        struct yk_slice json = yk_event_log_get(&view->event_log, number);
+        struct yk_slice json = yk_event_log_get(&view->recent, number);
 
         if (json.size > 0) {
             fputs(between, out);
@@ -438,7 +457,11 @@ void yk_http_view_changed(struct yk_http_view *view, struct yk_timestamp at,
         yk_line_null(&line, "node");
     }
     yk_json_close(&line, '}');
-    if (!line.full) {
-        yk_event_log_add(&view->event_log, (struct yk_slice){line.out, line.size});
+    if (line.full) {
+        return;
+    }
+    yk_event_log_add(&view->event_log, (struct yk_slice){line.out, line.size});
+    if (change->event != YK_EVENT_RX_DROP && yk_event_log_begin(&view->recent, at.now)) {
+        yk_event_log_add(&view->recent, (struct yk_slice){line.out, line.size});
     }
 }

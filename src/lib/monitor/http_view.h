@@ -38,6 +38,8 @@ struct yk_http_view {
     void *memory;                    /* of `rates` */
     struct yk_rates rates;
     struct yk_event_log event_log;
+    /* For the state's list. It lacks rx-drop, which all nodes repeat while one has a wrong key. */
+    struct yk_event_log recent;
     struct yk_http_view_counts counts;
     struct yk_auth problem_secret;
 };

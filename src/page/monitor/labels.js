@@ -11,7 +11,6 @@ const EVENT_LABELS = new Map([
   ["driver-retry", "Retrying"],
   ["peer-lost", "Offline"],
   ["peer-returned", "Back online"],
-  ["rx-drop", "Dropped invalid control messages"],
   ["started", "Started"],
   ["stopping", "Shutting down"],
   ["identify", "Asked screens to identify themselves"],

@@ -12,7 +12,7 @@
     dup: "Duplicates (normal)",
   };
   const EVENT_SEVERITIES = new Map(Object.entries({
-    "media-up": "good", "driver-error": "bad", "peer-lost": "bad", "rx-drop": "waiting", "media-pending": "waiting",
+    "media-up": "good", "driver-error": "bad", "peer-lost": "bad", "media-pending": "waiting",
     "driver-retry": "waiting", stopping: "waiting", "node-gone": "bad",
   }));
   const SEVERITY_GLYPHS = { good: "done", bad: "nopicture", waiting: "warning" };
@@ -153,6 +153,7 @@
       Key: key || "None (open mode)",
       "Received by": `${build.program} ${build.version}`,
       ...Object.fromEntries(Object.entries(frames.drops).map(([word, number]) => [DROP_WORDS[word] || word, number])),
+      "Senders with another key": (frames.other_keys ?? []).map(({ id, from }) => `${plain(id)} at ${from}`).sort(natural).join(", "),
       "Dropped by this host": frames.lost_before_reading,
       "Untracked nodes and switches": frames.not_kept,
     });

@@ -303,6 +303,28 @@ START_TEST(the_state_has_the_last_events_with_the_node_after_them)
 }
 END_TEST
 
+START_TEST(reports_of_drops_are_streamed_but_displace_no_event_of_the_state)
+{
+    json_t *object, *events;
+
+    start();
+    snoop_producer(&rig, "enc-1", YK_STATE_IDLE);
+    tell();
+    for (unsigned i = 0; i < YK_EVENT_LOG_MAX; i++) {
+        snoop_pass(&rig, 10 * YK_MS);
+        snoop_event(&rig, "enc-1", YK_EVENT_RX_DROP);
+        tell();
+    }
+    ck_assert_uint_eq(view.event_log.newest, 1 + YK_EVENT_LOG_MAX);
+    object = state();
+    events = json_object_get(object, "events");
+    ck_assert_uint_eq(json_array_size(events), 1);
+    ck_assert_str_eq(text_at(json_array_get(events, 0), "what"), "node-new");
+    json_decref(object);
+    stop();
+}
+END_TEST
+
 static const char *note(const json_t *object, size_t i)
 {
     return text_at(json_array_get(json_object_get(object, "notes"), i), "what");
@@ -445,6 +467,7 @@ int main(void)
         operations_come_newest_first_and_the_rest_is_counted,
         an_operation_of_which_only_the_answer_was_heard_has_no_age,
         the_state_has_the_last_events_with_the_node_after_them,
+        reports_of_drops_are_streamed_but_displace_no_event_of_the_state,
         notes_say_what_an_operator_should_know,
         hostile_text_reaches_programs_as_it_was_announced,
         an_event_is_one_line_whatever_is_in_it,
