@@ -104,6 +104,8 @@ def test_the_server_switches_shows_previews_and_outlives_its_containers(lab: Lab
     wait_preview(admin)
     admin.call("PUT", "/salvos/Open", {"record": ["tv"]})
     token = admin.call("PUT", "/accounts/anna", {"role": "admin", "password": PASSWORD, "token": True})["token"]
+    true("anna" in engine.run("docker compose exec -T -u root:yoke control yoke account"), "the accounts")
+    true("pattern" in engine.run("docker compose exec -T -u root:yoke control yoke log"), "the log")
     true("No built-in certificate is due" in follow(engine, "Renew the certificate"), "the renewal")
     follow(engine, "Back up")
     with tarfile.open(engine.file("keys.tar")) as backup:
