@@ -134,7 +134,11 @@ def switches_and_a_dead_source(evening):
     gateway.on_play = lambda group: None
     case.send_stream(cam)
     cam.start()
-    evening.expect(cam=["back after T; restarted without a clean stop *"], left=[f"shows {CAM} again"], right=[f"shows {CAM} again"])
+    evening.expect(
+        cam=["back after T; restarted without a clean stop *"],
+        left=[f"shows {CAM} again"],
+        right=[f"shows {CAM} again"],
+    )
     evening.yoke("unpair", "right")
     gateway.viewer = {"viewer": "absent"}
     evening.expect(right=["has no source; switched by a command on *"], left=["warning: * [browser-closed]"])

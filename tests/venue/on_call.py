@@ -115,4 +115,6 @@ def test_no_healthy_node_is_called_offline(lab):
     equal(told(r"(?i)offline|\bback\b|old state file"), [dead], f"the outages in {history}")
     equal([node for node, _ in told(UNCLEAN)], ["bar"], f"the crashes in {history}")
     true(("bar", "meanwhile: shows logo") in told("logo"), f"the switch in the gap in {history}")
-    equal([line.split(":")[0] for line in site.lines("--")], ["the history begins", "gap", "the gap has ended"], "marks")
+    equal(
+        [line.split(":")[0] for line in site.lines("--")], ["the history begins", "gap", "the gap has ended"], "marks"
+    )

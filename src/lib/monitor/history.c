@@ -341,6 +341,17 @@ static void on_started(struct yk_history *history, const struct yk_peer *peer,
     memcpy(record->host, peer->traits.address.ip, sizeof record->host);
 }
 
+static void on_event(struct yk_history *history, const struct yk_received_frame *received)
+{
+    const struct yk_peer *peer = yk_peers_find(history->peers, &received->frame.origin);
+
+    if (peer != NULL && received->frame.as.evt.event == YK_EVENT_STARTED) {
+        on_started(history, peer, received->from);
+    } else if (peer != NULL && received->frame.as.evt.event == YK_EVENT_STOPPING) {
+        record_of(history, peer)->run = RUN_STOPPING;
+    }
+}
+
 /* True if a gap may have hidden the answer. */
 static bool may_be_answered(const struct yk_history *history, const struct yk_peer *screen,
                             const struct yk_operation *operation)
@@ -350,8 +361,7 @@ static bool may_be_answered(const struct yk_history *history, const struct yk_pe
            (screen == NULL || was_out_of_reach(history, screen));
 }
 
-static void on_change(struct yk_history *history, const struct yk_change *change,
-                      const struct yk_received_frame *received)
+static void on_change(struct yk_history *history, const struct yk_change *change)
 {
     const struct yk_peer *peer = yk_peers_find(history->peers, &change->id);
     const struct yk_operation *operation = &change->operation;
@@ -362,10 +372,6 @@ static void on_change(struct yk_history *history, const struct yk_change *change
         check_with_partners(history, peer);
     } else if (change->event == YK_EVENT_SET) {
         on_set(history, change->detail);
-    } else if (change->event == YK_EVENT_STARTED && peer != NULL) {
-        on_started(history, peer, received->from);
-    } else if (change->event == YK_EVENT_STOPPING && peer != NULL) {
-        record_of(history, peer)->run = RUN_STOPPING;
     } else if (change->kind == YK_CHANGE_RETURNED &&
                record_of(history, peer)->run == RUN_STOPPING) {
         record_of(history, peer)->run = RUN_GOING;
@@ -457,7 +463,7 @@ void yk_history_follow(struct yk_history *history, const struct yk_received_fram
         follow_gap(history, received);
     }
     for (size_t i = 0; i < observer->change_count; i++) {
-        on_change(history, &observer->changes[i], received);
+        on_change(history, &observer->changes[i]);
     }
     if (received == NULL || !received->has_envelope) {
         return;
@@ -466,6 +472,8 @@ void yk_history_follow(struct yk_history *history, const struct yk_received_fram
         on_other_key(history, &received->frame.origin);
     } else if (received->verdict == YK_DROP_NONE && received->frame.type == YK_TYPE_ANN) {
         on_announcement(history, yk_peers_find(history->peers, &received->frame.origin));
+    } else if (received->verdict == YK_DROP_NONE && received->frame.type == YK_TYPE_EVT) {
+        on_event(history, received);
     }
 }
 
