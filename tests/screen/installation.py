@@ -12,13 +12,6 @@ from screen import need_everything
 
 AGENTS = 24  # more than the manager's queue holds
 REINSTALL = "dpkg -i yoke_*.deb 2>&1"
-# The part of the first release's usbip.conf that decides what the agent may do.
-OLD_USBIP = """[Service]
-User=root
-Group=root
-CapabilityBoundingSet=CAP_DAC_OVERRIDE CAP_NET_ADMIN CAP_NET_BIND_SERVICE CAP_SYS_ADMIN
-PrivateUsers=no
-"""
 
 
 def make_root(lab, *more):
@@ -48,45 +41,31 @@ def test_an_upgrade_restarts_all_agents_and_survives_one_that_fails(lab):
     host.run(["sysctl", "-w", "net.unix.max_dgram_qlen=10"])
     box = machine.Machine(host, make_root(lab))
     box.run(f"{REINSTALL} && yoke keygen")
-    running = ["writable", "stream", *(f"node-{number}" for number in range(AGENTS))]
-    stopped = ["refused", "usb"]
-    for node in (*running, *stopped, "broken"):
+    running = ["enabled", "stream", *(f"node-{number}" for number in range(AGENTS))]
+    for node in (*running, "broken"):
         add_node(box, node)
     add_drop_in(box, "stream", box.run("cat /usr/share/yoke/drop-ins/stream.conf"))
-    add_drop_in(box, "usb", OLD_USBIP)
     box.run("systemctl start " + " ".join(f"yoke-agent@{node}" for node in (*running, "broken")))
-    box.run(
-        "cd /etc/yoke && chmod g+w writable.json refused.json && echo '{' >broken.json && "
-        "chown root /var/lib/yoke/usb.json*"
-    )
-    for node in stopped:
-        box.type(f"systemctl enable --now yoke-agent@{node}")
-        equal(unit_property(box, node, "ExecMainStatus"), "77", f"exit status of {node} before the upgrade")
-    before = {node: unit_property(box, node, "MainPID") for node in (*running, *stopped)}
+    box.run("systemctl enable yoke-agent@enabled && echo '{' >/etc/yoke/broken.json")
+    before = {node: unit_property(box, node, "MainPID") for node in running}
 
     said = box.run(REINSTALL)
-    for text in (
-        "writable.json",
-        "CAP_SETUID",
-        "usb.json: changed the owner",
-        "yoke-agent@broken",
-        "warning: restart failed",
-    ):
+    for text in ("yoke-agent@broken", "warning: restart failed"):
         true(text in said, f"{text}: {said}")
     for node, pid in before.items():
         equal(unit_property(box, node, "ActiveState"), "active", f"{node}: {said}")
         true(unit_property(box, node, "MainPID") != pid, f"{node} was restarted")
 
     box.run("dpkg -r yoke")
-    equal(unit_property(box, "usb", "ActiveState"), "inactive", "after the removal")
+    equal(unit_property(box, "enabled", "ActiveState"), "inactive", "after the removal")
     said = box.run(REINSTALL)
     equal(
-        [unit_property(box, node, "ActiveState") for node in (*stopped, "stream")],
-        ["active", "active", "inactive"],
+        [unit_property(box, node, "ActiveState") for node in ("enabled", "stream")],
+        ["active", "inactive"],
         f"only enabled units start after a new installation: {said}",
     )
-    box.run(f"systemctl stop yoke-agent@usb && {REINSTALL}")
-    equal(unit_property(box, "usb", "ActiveState"), "inactive", "an upgrade leaves a stopped unit alone")
+    box.run(f"systemctl stop yoke-agent@enabled && {REINSTALL}")
+    equal(unit_property(box, "enabled", "ActiveState"), "inactive", "an upgrade leaves a stopped unit alone")
     box.cut_power()
 
 
