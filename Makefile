@@ -205,9 +205,6 @@ $(BUILD)/%.o: %.c VERSION
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CPPFLAGS) $(PKG_CFLAGS) $(ALL_CFLAGS) -MMD -MP -c -o $@ $<
 
-# A dependency file of an earlier build may name a source outside its group. Compile that object again.
-$(patsubst %,src/%/%.c,$(notdir $(wildcard $(SOURCE_GROUPS:%=src/%/*)))): force ;
-
 define archive
 $(BUILD)/lib$(1).a: $(2)
 	@rm -f $$@

@@ -117,32 +117,6 @@ install-completions:
 installed = $(foreach name,$(2),'$(DESTDIR)$(1)/$(name)')
 file_names = $(notdir $(wildcard $(1)))
 
-# If a file that 0.6.0 or a later release installed leaves the source tree, name it here.
-FORMER_ADRS := \
-    0002-define-the-envelope-and-the-constants-in-one-place \
-    0005-start-separate-programs-from-one-command \
-    0007-recognise-a-duplicate-by-its-signature \
-    0009-announce-soon-after-refusing-a-superseded-intent \
-    0027-read-every-frame-with-the-same-code \
-    0029-keep-one-site-one-diagnosis-and-one-supervisor \
-    0036-serve-all-http-from-one-server-in-the-loop \
-    0042-read-capture-devices-directly \
-    0049-poll-appliances-for-health-and-count-problems-by-cause \
-    0059-keep-one-preview-per-source-and-let-pages-poll \
-    0062-let-a-relay-state-what-it-hears \
-    0064-know-an-appliance-by-its-mac-address \
-    0065-raise-sequence-numbers-to-a-confirmed-clock \
-    0067-track-each-problem-once-for-log-and-alerts \
-    0068-give-each-alert-channel-its-own-queue \
-    0069-defer-a-run-screen-by-screen \
-    0072-change-hls-variants-by-reconnecting \
-    0073-store-a-named-wall-and-derive-its-state \
-    0074-check-an-alert-address-when-connecting \
-    0076-keep-exception-dates-in-the-schedules \
-    0078-forward-requests-to-boxes-and-store-nothing-for-them \
-    0085-rebuild-a-dead-box-from-exports \
-    0092-check-a-trusted-certificate-in-the-proxy
-
 .PHONY: uninstall
 uninstall: ## build: remove what the install targets put in PREFIX; keeps configuration, state and packages
 	$(Q)tools/uninstall \
@@ -158,7 +132,7 @@ uninstall: ## build: remove what the install targets put in PREFIX; keeps config
 	    $(call installed,$(XORGDIR),20-yoke-vc4.conf) \
 	    $(foreach section,1 5 7 8,$(call installed,$(MANDIR)/man$(section),$(call file_names,docs/man/*.$(section)))) \
 	    $(call installed,$(MANDIR)/man1,$(patsubst %,yoke-%.1,unpair $(SWITCH_VERBS))) \
-	    $(call installed,$(DOCDIR),$(wildcard $(DOCS)) $(FORMER_ADRS:%=docs/adr/%.md)) \
+	    $(call installed,$(DOCDIR),$(wildcard $(DOCS))) \
 	    $(call installed,$(ZSHDIR),_yoke) \
 	    $(call installed,$(PREFIX)/share,bash-completion/completions/yoke fish/vendor_completions.d/yoke.fish)
 

@@ -10,7 +10,6 @@ import unittest
 import unittest.mock
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-RELEASE_0_6 = "3bfd7a6a"
 NOBODY = 65534
 # As in Debian 12 or 13. The other packages of a test have no relations.
 RELATIONS = {
@@ -155,22 +154,21 @@ class Uninstall(Host):
         super().setUp()
         self.prefix = self.folder / "My Programs"
 
-    def make(self, *arguments, cwd=ROOT):
-        done = self.call("make", f"BUILD={self.folder}/build", f"PREFIX={self.prefix}", *arguments, cwd=cwd)
+    def make(self, *arguments):
+        done = self.call("make", f"BUILD={self.folder}/build", f"PREFIX={self.prefix}", *arguments, cwd=ROOT)
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout
 
-    def install(self, *arguments, tree=ROOT):
+    def install(self, *arguments):
         """Runs every install target, with empty files as the programs."""
         rules = "".join(
-            path.read_text() for path in (tree / "Makefile", tree / "tools/install.mk", *tree.glob("src/video/*/*.mk"))
+            path.read_text() for path in (ROOT / "Makefile", ROOT / "tools/install.mk", *ROOT.glob("src/video/*/*.mk"))
         )
         programs = {self.write(f"build/{name}") for name in re.findall(r"\$\(BUILD\)/(yoke[\w.-]*)", rules)}
         self.make(
             *(f"--old-file={path}" for path in programs),
             *re.findall(r"(?m)^(install[\w-]*):", rules),
             *arguments,
-            cwd=tree,
         )
         shutil.rmtree(self.folder / "build")
         self.assertTrue(any(self.folder.rglob("libexec/yoke/yoke-web")))
@@ -184,14 +182,6 @@ class Uninstall(Host):
         self.make("uninstall", *variables)
         self.assertEqual(self.remains(self.folder), set())
         self.assertIn("Found nothing", self.make("uninstall", *variables))
-
-    def test_an_installation_of_0_6_0_is_removed(self):
-        if self.call("sh", "-c", f"git cat-file -e {RELEASE_0_6}").returncode != 0:
-            self.skipTest("the release is not in this checkout's history; clone the repository")
-        self.call("sh", "-c", f"git archive --prefix=old/ {RELEASE_0_6} | tar -x -C {self.folder}")
-        self.install(tree=self.folder / "old")
-        self.make("uninstall")
-        self.assertEqual(self.remains(self.prefix), set())
 
     def test_files_of_the_user_and_of_packages_stay(self):
         self.install()
