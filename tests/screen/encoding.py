@@ -60,7 +60,7 @@ def test_a_key_frame_comes_when_it_is_wanted_and_seldom_otherwise(lab):
     need_encoder()
     keys = Keys(lab.host("tap"), RED)
     host = lab.host("source")
-    ours, its = socket.socketpair()
+    ours, its = socket.socketpair(type=socket.SOCK_SEQPACKET)
     with host.entered():
         encoder = subprocess.Popen([BUILD / "yoke-encoder", "test", RED, str(PORT), host.address, "640x360", "30", "1000"], stdin=its)
     wait_for("two key frames that nobody wanted", lambda: len(keys.times) > 1)

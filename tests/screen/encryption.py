@@ -10,7 +10,6 @@ import signal
 import socket
 import subprocess
 import threading
-import time
 
 import agent
 import case
@@ -23,7 +22,7 @@ from agent import Agent
 from control import Control
 from defaults import DRIVER
 from encoding import MEDIA, child_of, need_encoder, source
-from lab import TOOL_LIMIT_S, Host, Lab, command, wait_for
+from lab import TOOL_LIMIT_S, Host, Lab, wait_for
 from preview import Picture, Service
 from screen import BLUE, PORT, RED, Screen, Source, join, make_picture
 from settings import ID, change
@@ -286,24 +285,12 @@ def test_plain_forged_truncated_and_replayed_datagrams_are_never_shown(lab: Lab)
     plain.process.kill()
 
 
-def test_screens_that_cannot_decrypt_say_so(lab: Lab) -> None:
-    """They are paired before the source exists, because the tools would refuse."""
-    screen = repair.old_screen(lab, "0511038b", has_agent=True)
-    decoder = case.decoder(lab, ID, screen.host, driver=DRIVER)
+def test_a_screen_with_an_external_player_says_that_it_cannot_decrypt(lab: Lab) -> None:
+    """It is paired before the source exists, because the tools would refuse."""
     external = case.decoder(lab, "vlc", driver={"type": "igmp", "interface": "eth0", "command": ["sleep", "600"]})
-    for node in (decoder, external):
-        case.pair(node, node.id, "red", wait="applied")
-    plain, start = Source(lab, RED, make_picture(lab.dir / "blue.ts", "blue")), time.monotonic()
+    case.pair(external, external.id, "red", wait="applied")
     fallback.encode(lab, RED, "red", encrypt=True)
-    for node in (decoder, external):
-        wait_fault(node, "cannot-decrypt")
-    case.true("blue" not in screen.eye.seen_since(start), "the old player shows no plain datagrams")
-
-    plain.process.kill()
-    decoder.stop()
-    command(["dpkg-deb", "-x", next(repair.history.build("0511038b").glob("yoke_*.deb")), lab.dir / "release"])
-    decoder.process = screen.host.spawn("old-agent", [screen.programs / "yoke-agent", "--config", decoder.config_file])
-    wait_fault(decoder, "unsupported-payload")
+    wait_fault(external, "cannot-decrypt")
 
 
 def test_the_control_server_renews_previews_during_a_key_rotation(lab: Lab) -> None:

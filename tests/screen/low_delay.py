@@ -18,7 +18,7 @@ from media_capture import GREEN, Camera, Desktop, jpeg
 from media_streams import Television
 from preview import Client, Service
 from refresh import AUDIO_PID, Room
-from repair import DRIVER, drop, old_screen, wait_stream
+from repair import DRIVER, drop, wait_stream
 from screen import BLUE, PORT, RED, Screen, join
 from settings import ID, Speaker, change
 from sound_card import IDEAL, Traits
@@ -184,20 +184,3 @@ def test_drifting_clocks_keep_the_sound_with_the_picture(lab):
     time.sleep(15)
     room.expect_lip_sync(40, 55)
     room.expect_no_blame()
-
-
-def expect_released_player(lab, commit):
-    tv = old_screen(lab, commit, Television)
-    tv.play(RED)
-    start_card(lab, encrypt=False)
-    tv.eye.wait("red")
-    tv.expect_tone(TONES[2])
-    case.true("s302m" in tv.log.read_text(), "the player takes the uncompressed track")
-
-
-def test_the_player_of_0_5_0_has_picture_and_sound(lab):
-    expect_released_player(lab, "c33a9129")
-
-
-def test_the_player_of_0_6_0_has_picture_and_sound(lab):
-    expect_released_player(lab, "3bfd7a6a")

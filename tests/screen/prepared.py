@@ -542,25 +542,6 @@ def test_a_wall_shows_prepared_sources(lab):
     wall.test_four_screens_show_one_picture_and_never_black(lab, start_source)
 
 
-def test_a_screen_of_0_3_0_shows_a_mixed_folder(lab):
-    folder = make_folder(lab)
-    make_picture(folder / "1.ts", "red", seconds=2)
-    (folder / "2.png").write_bytes(image("blue"))
-    make_picture(folder / "3.ts", "red", seconds=1)
-    ffmpeg(solid("blue", 1), folder / "4.gif")
-    screen = repair.old_screen(lab, "c2f19f27")
-    start_prepared(lab, "enc", folder, count=2, seconds=1, encrypt=False)
-    screen.play(RED)
-    start = screen.eye.wait("red")
-    wait_for("two loops", lambda: len(screen.eye.seen_since(start)) > 8)
-    found = screen.fact()
-    case.equal(
-        (set(screen.eye.seen_since(start)), found["starts"], found["lost"], found["decoder_errors"]),
-        ({"red", "blue"}, 1, 0, 0),
-        "colours, starts of the player, loss, decoder errors",
-    )
-
-
 @case.light
 def test_a_prepared_source_has_a_preview(lab):
     rig = Rig(lab)

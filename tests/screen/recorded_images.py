@@ -6,7 +6,6 @@ import pathlib
 import re
 import signal
 import subprocess
-import sys
 import time
 
 import case
@@ -15,16 +14,12 @@ from captioned import ERASE, captioned, pop_on, sent_pairs
 from documents import filled, pdf
 from encoding import need_encoder
 from file_source import VIDEO_START, X264, FileSource, ffmpeg, image, solid
-from lab import DEADLINE_S, ROOT, preload, wait_for
+from lab import DEADLINE_S, preload, wait_for
 from media_documents import LIME, RED, make_folder
-from repair import DRIVER, drop, wait_stream
+from repair import DRIVER, drop, released_screen, wait_stream
 from screen import Screen
 from timing import start_encoder
 from wall import Wall
-
-sys.path.append(str(ROOT / "tests/upgrade"))
-
-import history
 
 RATE, PERIOD_S = 30, 5
 MENU = "1280x720"
@@ -309,11 +304,8 @@ def test_players_of_two_releases_show_small_text_sharply(lab):
     class NewScreen(Screen):
         size = MENU
 
-    class OldScreen(NewScreen):
-        name = node = "old"
-        programs = history.unpack(history.COMMITS["0.7.0"], lab.dir / "release").parent
-
-    screens = [kind(lab, has_agent=True, options=["ao=null"]) for kind in (NewScreen, OldScreen)]
+    options = {"has_agent": True, "options": ["ao=null"]}
+    screens = [NewScreen(lab, **options), released_screen(lab, NewScreen, **options)]
     decoders = [case.decoder(lab, screen.node, screen.host, driver=DRIVER) for screen in screens]
     start_encoder(lab, f"file:{folder}", size=MENU, kbits_per_s=4000, seconds=15, encrypt=True)
     for screen, decoder in zip(screens, decoders, strict=True):

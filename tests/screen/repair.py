@@ -1,11 +1,12 @@
 """Packet loss between yoke's encoder and its screens, and other players on the same stream."""
 
+import pathlib
 import sys
 
 import case
-from encoding import MEDIA, need_encoder, source
-from lab import ROOT, command, wait_for
-from screen import PORT, RED, USER, Keys, Screen, make_picture
+from encoding import MEDIA, child_of, need_encoder, source
+from lab import DEADLINE_S, ROOT, wait_for
+from screen import BLUE, PORT, RED, USER, Keys, Screen, make_picture
 
 sys.path.append(str(ROOT / "tests/upgrade"))
 
@@ -47,14 +48,17 @@ def wait_stream(decoder, what, check):
     return decoder.wait_status(what, lambda status: check(status["self"]["stream"]))["self"]
 
 
-def test_lost_datagrams_are_repaired_and_counted(lab, **members):
-    screen, decoder = start_screen(lab, **members)
+def expect_repair(screen, decoder):
     drop(screen.host, "numgen inc mod 50 == 49")
     found = wait_stream(decoder, "many repairs", lambda stream: stream["repaired_packets"] > 200)
     case.equal(
         (found["stream"]["lost_packets"], found["stream"]["decoder_errors"]), (0, 0), "unrepaired loss, decoder errors"
     )
     case.true("packet-loss" not in found["faults"], f"repaired loss is no fault: {found}")
+
+
+def test_lost_datagrams_are_repaired_and_counted(lab, **members):
+    expect_repair(*start_screen(lab, **members))
 
 
 def test_lost_datagrams_of_a_plain_source_are_repaired(lab):
@@ -93,28 +97,56 @@ def test_a_screen_with_a_bad_cable_causes_few_keyframes(lab):
     case.true(keys.times[7] - keys.times[0] > 9, f"keyframes at {[round(at - keys.times[0], 1) for at in keys.times]}")
 
 
-def old_screen(lab, commit, kind=Screen, **options):
-    unpacked = lab.dir / "release"
-    release = next(folder.name for folder in history.recorded() if folder.name.startswith(commit))
-    command(["dpkg-deb", "-x", next(history.build(release).glob("yoke-screen_*.deb")), unpacked])
-
-    class OldScreen(kind):
-        programs = next(unpacked.rglob("yoke-player.so")).parent
-
-    return OldScreen(lab, **options)
+def released_programs(lab):
+    """A folder with the programs of the last release."""
+    folder = lab.dir / "release"
+    if not folder.exists():
+        history.unpack(history.COMMITS[history.LAST], folder)
+    return folder
 
 
-def test_the_player_of_0_1_0_shows_the_stream(lab):
-    start_encoder(lab, encrypt=False)
-    screen = old_screen(lab, "9424c83")
-    screen.play(RED)
-    screen.eye.wait("red")
-    # With its own release's encoder too, this player can miss the first keyframe and count errors until the next one.
-    first = screen.wait_fact("a picture", lambda facts: facts["picture_ms"] > 0)
-    found = screen.wait_fact("more than a keyframe interval", lambda facts: facts["bytes"] > first["bytes"] + 4e6)
-    screen.eye.wait_moving()
-    case.true("repaired" not in found, "it is the old player")
-    case.equal((found["lost"], found["decoder_errors"]), (0, first["decoder_errors"]), "loss, decoder errors")
+def released_screen(lab, kind=Screen, **options):
+    class ReleasedScreen(kind):
+        name = node = "old"
+        programs = released_programs(lab)
+
+    return ReleasedScreen(lab, **options)
+
+
+class Room:
+    """A source and a screen with the agents, encoder and player in one folder of programs."""
+
+    def __init__(self, lab, screen, colour, group, encrypt):
+        self.screen, self.colour, self.yoke = screen, colour, screen.programs / "yoke"
+        film = make_picture(lab.dir / f"{colour}.ts", colour, "-vf", "noise=alls=20:allf=t", seconds=2)
+        driver = source(f"file:{film}", kbits_per_s=4000, encrypt=encrypt)
+        encoder = case.encoder(lab, colour, media={"group": group, "port": PORT}, driver=driver, start=False)
+        encoder.start(program=self.yoke).wait_state("active")
+        running = pathlib.Path(f"/proc/{child_of(encoder)}/exe")
+        case.true(running.samefile(screen.programs / "yoke-encoder"), f"the encoder is {running.resolve()}")
+        self.decoder = case.decoder(lab, screen.node, screen.host, driver=DRIVER, start=False).start(program=self.yoke)
+
+    def send_to(self, other):
+        """Switches the other room's screen to this room's source, with this room's `yoke`."""
+        other.decoder.wait_hears(self.colour)
+        self.decoder.wait_hears(other.screen.node)
+        options = ["--timeout", str(DEADLINE_S), "--config", self.decoder.config_file]
+        self.screen.host.run([self.yoke, "pair", other.screen.node, self.colour, "--wait", "active", *options])
+        other.screen.eye.wait(self.colour)
+
+
+def test_the_last_release_and_this_one_switch_and_repair_each_other(lab, encrypt=True):
+    need_encoder()
+    new = Room(lab, Screen(lab, has_agent=True), "red", RED, encrypt)
+    old = Room(lab, released_screen(lab, has_agent=True), "blue", BLUE, encrypt)
+    new.send_to(old)
+    old.send_to(new)
+    for room in (new, old):
+        expect_repair(room.screen, room.decoder)
+
+
+def test_the_last_release_and_this_one_repair_plain_streams(lab):
+    test_the_last_release_and_this_one_switch_and_repair_each_other(lab, encrypt=False)
 
 
 def test_ffplay_shows_the_stream(lab):

@@ -3,19 +3,14 @@
 import array
 import os
 import signal
-import sys
 import threading
 import time
 
 import case
 from agent import Agent
 from defaults import DRIVER, add_device
-from lab import ROOT, Lab, command, wait_for
+from lab import Lab, wait_for
 from screen import BLUE, HEIGHT, PORT, RED, WIDTH, Eye, Screen, Source, make_picture, need_everything
-
-sys.path.append(str(ROOT / "tests/upgrade"))
-
-import history
 
 ID = Screen.node
 TONE = 1 / 8  # the amplitude of ffmpeg's sine
@@ -258,20 +253,3 @@ def test_a_screen_that_is_off_is_black_silent_and_healthy(lab: Lab) -> None:
     screen.eye.wait("red")
     screen.eye.wait_moving()
     screen.ear.wait_gain(1)
-
-
-def test_the_player_of_0_1_0_is_not_said_to_take_settings(lab: Lab) -> None:
-    send(lab, RED, "red")
-    send(lab, BLUE, "blue")
-    unpacked = lab.dir / "release"
-    release = next(folder.name for folder in history.recorded() if folder.name.startswith("9424c83"))
-    command(["dpkg-deb", "-x", next(history.build(release).glob("yoke-screen_*.deb")), unpacked])
-
-    class OldScreen(Screen):
-        programs = next(unpacked.rglob("yoke-player.so")).parent
-
-    screen = OldScreen(lab, has_agent=True)
-    decoder = show_red(lab, screen)
-    case.exits(decoder.yoke("set", ID, "volume=40"), 1, "a setting that the player lacks")
-    change(decoder, "fallback=blue")
-    case.true("invalid request" not in screen.process.log(), screen.process.log())

@@ -9,7 +9,6 @@ import pathlib
 import re
 import signal
 import subprocess
-import sys
 import time
 from collections.abc import Callable
 
@@ -18,16 +17,12 @@ import case
 import file_source
 from encoding import child_of, need_encoder
 from file_source import FileSource
-from lab import ROOT, Lab, command, wait_for
+from lab import Lab, wait_for
 from media_capture import GREEN, HEIGHT, WIDTH, Desktop, Encoder
 from previews import Rig
-from repair import DRIVER, drop, wait_stream
+from repair import DRIVER, drop, released_screen, wait_stream
 from screen import PORT, RED, USER, Screen, time_stamp
 from timing import FrameEnds, start_encoder
-
-sys.path.append(str(ROOT / "tests/upgrade"))
-
-import history
 
 REST_RATE = 5
 WHITE = (255, 255, 255)
@@ -250,15 +245,7 @@ def test_a_resting_image_has_a_preview(lab: Lab) -> None:
 
 def watch_two_releases(lab: Lab, change_to: Callable[[str], None]) -> None:
     """Three threads make the old player hold two frames back, as a copying hardware decoder does."""
-    command(
-        ["dpkg-deb", "-x", next(history.build(history.COMMITS["0.2.0"]).glob("yoke-screen_*.deb")), lab.dir / "release"]
-    )
-
-    class OldScreen(Screen):
-        name = node = "old"
-        programs = next((lab.dir / "release").rglob("yoke-player.so")).parent
-
-    screens = Screen(lab, options=["ao=null"]), OldScreen(lab, options=["ao=null", "vd-lavc-threads=3"])
+    screens = Screen(lab, options=["ao=null"]), released_screen(lab, options=["ao=null", "vd-lavc-threads=3"])
     for screen in screens:
         screen.play(RED)
     for color in ("red", "blue", "red"):

@@ -3,7 +3,6 @@
 import contextlib
 import os
 import signal
-import sys
 
 import case
 import file_source
@@ -13,15 +12,11 @@ from encoding import need_encoder
 from encoding import source as driver
 from file_source import X264, FileSource, expect_runs, ffmpeg, image, runs
 from hosts import screen_with_decoder
-from lab import ROOT, command, wait_for
+from lab import wait_for
 from relay import Relay
 from screen import BLUE, HEIGHT, PORT, RED, WIDTH, Screen, Source, need_everything
 from servers import WebServer
 from settings import ID, change, wait_box, white_box
-
-sys.path.append(str(ROOT / "tests/upgrade"))
-
-import history
 
 LOW, HIGH = (40, 140, 200, 160), (120, 30, 280, 50)  # places of subtitles on a picture of the screen's size
 SQUARE = (180, 180)
@@ -387,31 +382,3 @@ def test_a_wall_shows_captions_once_across_its_tiles(lab):
     wait_box(screen.eye, (0, 100, 80, 140))
     screen.play(BLUE, columns=2, rows=2, column=1, row=1)
     wait_nothing(screen)
-
-
-def test_a_screen_of_0_2_0_plays_streams_with_subtitles(lab):
-    folder = lab.dir / "folder"
-    folder.mkdir()
-    two_languages(lab).rename(folder / "1.ts")
-    hello(lab, "red").rename(folder / "2.ts")
-    film(
-        folder / "3.mkv",
-        colour("blue", 2),
-        [blu_ray(lab.dir / "s.sup", (WIDTH, HEIGHT), HIGH, 0, 2)],
-        "-c:s copy -disposition:s forced",
-    )
-    encode(lab, folder, RED, encrypt=False)
-    unpacked = lab.dir / "release"
-    release = next(found.name for found in history.recorded() if found.name.startswith("0511038b"))
-    command(["dpkg-deb", "-x", next(history.build(release).glob("yoke-screen_*.deb")), unpacked])
-
-    class OldScreen(Screen):
-        programs = next(unpacked.rglob("yoke-player.so")).parent
-
-    screen = OldScreen(lab)
-    screen.play(RED)
-    for _ in range(2):
-        screen.eye.wait("red")
-        wait_box(screen.eye, HIGH)
-        wait_for("the film with DVB subtitles", lambda: screen.eye.now() == "blue" and white_box(screen.eye) is None)
-    case.equal({facts["cause"] for facts in screen.facts if facts["picture_ms"]}, {""}, "faults")

@@ -5,7 +5,6 @@ import itertools
 import os
 import pathlib
 import signal
-import socket
 import subprocess
 import time
 from collections.abc import Callable, Sequence
@@ -14,7 +13,7 @@ import case
 from agent import Agent
 from defaults import DRIVER
 from lab import TOOL_LIMIT_S, Lab, wait_for
-from screen import BLUE, FOLDER, PORT, RED, Eye, Screen, Source, need_everything
+from screen import BLUE, PORT, RED, Eye, Screen, Source, need_everything
 
 # In the test picture, red rises to the right and green downward. Blue is a chequerboard, with other levels
 # in each source.
@@ -360,32 +359,3 @@ def test_a_screen_is_active_only_with_its_new_tile(lab: Lab) -> None:
         source.process.signal(signal.SIGCONT)
         panel.wait_tile("first", tile)
         agent.wait_state("active")
-
-
-def test_only_a_player_that_shows_tiles_is_announced_so(lab: Lab) -> None:
-    host = lab.host("tv")
-    (host.root / FOLDER).mkdir()
-    desk = case.observe(lab)
-
-    def wait_can(node: str, has_volume: bool, has_tile: bool) -> None:
-        def can() -> list[list[str]]:
-            return [heard.frame["body"].get("can", []) for heard in desk.select("ann", node)][-1:]
-
-        wanted = [has_volume, has_tile, has_tile]
-        wait_for(
-            f"{node} announces {wanted}",
-            lambda: any([key in keys for key in ("volume", "tile", "bezel")] == wanted for keys in can()),
-            explain=lambda: str(can()),
-        )
-
-    with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as listener:
-        listener.bind(str(host.root / FOLDER / "tv.sock"))
-        listener.listen()
-        listener.settimeout(TOOL_LIMIT_S)
-        case.decoder(lab, "tv", host, driver=DRIVER)
-        for revision in (1, 2, 0):
-            with listener.accept()[0] as player:
-                player.send(b'{"revision":%d}' % revision)
-                wait_can("tv", revision >= 1, revision >= 2)
-    case.decoder(lab, "external", driver={"type": "igmp", "interface": "eth0", "command": ["sleep", "1000"]})
-    wait_can("external", False, False)

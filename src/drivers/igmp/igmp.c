@@ -259,25 +259,17 @@ static void describe(void *context, struct yk_driver_traits *out)
         return;
     }
     out->traits.decodes = YK_FORMAT_STREAM;
-    out->traits.can = YK_SETTING_BIT(YK_SETTING_FALLBACK);
-    if (yk_igmp_screen_revision(self->screen) >= YK_SCREEN_REVISION_OUTPUT) {
-        out->traits.can |= YK_SETTING_BIT(YK_SETTING_MUTE) | YK_SETTING_BIT(YK_SETTING_POWER) |
-                           YK_SETTING_BIT(YK_SETTING_ROTATE) | YK_SETTING_BIT(YK_SETTING_VOLUME);
-    }
+    out->traits.can = YK_SETTING_BIT(YK_SETTING_FALLBACK) | YK_SETTING_BIT(YK_SETTING_MUTE) |
+                      YK_SETTING_BIT(YK_SETTING_POWER) | YK_SETTING_BIT(YK_SETTING_ROTATE) |
+                      YK_SETTING_BIT(YK_SETTING_VOLUME);
     yk_igmp_standby_describe(self->standby, out);
     if (self->settings.is_browser) {
         yk_igmp_screen_describe_browser(self->screen, out);
         return;
     }
-    if (yk_igmp_screen_revision(self->screen) >= YK_SCREEN_REVISION_TILE) {
-        out->traits.can |= YK_SETTING_BIT(YK_SETTING_BEZEL) | YK_SETTING_BIT(YK_SETTING_TILE);
-    }
-    if (yk_igmp_screen_revision(self->screen) >= YK_SCREEN_REVISION_MESSAGE) {
-        out->traits.can |= YK_SETTING_BIT(YK_SETTING_CAPTIONS) | YK_SETTING_BIT(YK_SETTING_MESSAGE);
-    }
-    if (yk_igmp_screen_revision(self->screen) >= YK_SCREEN_REVISION_DECRYPT) {
-        out->traits.decodes |= YK_FORMAT_SEALED;
-    }
+    out->traits.can |= YK_SETTING_BIT(YK_SETTING_BEZEL) | YK_SETTING_BIT(YK_SETTING_TILE) |
+                       YK_SETTING_BIT(YK_SETTING_CAPTIONS) | YK_SETTING_BIT(YK_SETTING_MESSAGE);
+    out->traits.decodes |= YK_FORMAT_SEALED;
     yk_igmp_screen_describe_tv(self->screen, out);
 }
 

@@ -153,17 +153,12 @@ static bool is_same_output(struct yk_screen_output a, struct yk_screen_output b)
            a.is_private == b.is_private;
 }
 
-/* An older player logs an order that it does not know. Until a player has reported its revision, it
- * therefore gets this one only if something is set. */
 static void send_output(struct yk_igmp_screen *screen)
 {
-    const struct yk_screen_output plain = {.volume = YK_SCREEN_VOLUME_MAX};
     struct yk_screen_request request = screen->output;
 
     request.output.is_blank |= screen->viewer.is_idle;
-    if (screen->output.order != 0 &&
-        (screen->facts_at != 0 ? screen->revision >= YK_SCREEN_REVISION_OUTPUT
-                               : !is_same_output(screen->output.output, plain))) {
+    if (request.order != 0) {
         send_request(screen, &request, -1);
     }
 }
@@ -176,13 +171,11 @@ void yk_igmp_screen_set_output(struct yk_igmp_screen *screen, struct yk_screen_o
     }
 }
 
-/* Waits for the player's revision, because an older player logs an order that it does not know. */
 static void send_message(struct yk_igmp_screen *screen)
 {
     struct yk_screen_request request = screen->message;
 
-    if (request.order != 0 && screen->facts_at != 0 &&
-        screen->revision >= YK_SCREEN_REVISION_MESSAGE) {
+    if (request.order != 0) {
         yk_screen_request_set_end(&request, screen->message_until, uv_hrtime());
         send_request(screen, &request, -1);
     }
@@ -198,16 +191,14 @@ void yk_igmp_screen_show_message(struct yk_igmp_screen *screen, const struct yk_
     send_message(screen);
 }
 
-/* Waits for the revision too. The player reports its TV only after this order. */
+/* The player reports its TV only after this order. */
 static void send_mode(struct yk_igmp_screen *screen)
 {
     struct yk_screen_request request = {.order = YK_SCREEN_MODE};
 
     _Static_assert(sizeof request.mode >= YK_MODE_TEXT_MAX, "room for any mode");
-    if (screen->facts_at != 0 && screen->revision >= YK_SCREEN_REVISION_TV) {
-        yk_mode_format(request.mode, screen->mode);
-        send_request(screen, &request, -1);
-    }
+    yk_mode_format(request.mode, screen->mode);
+    send_request(screen, &request, -1);
 }
 
 void yk_igmp_screen_set_mode(struct yk_igmp_screen *screen, struct yk_mode mode)
@@ -236,11 +227,6 @@ bool yk_igmp_screen_set_tile(struct yk_igmp_screen *screen, struct yk_tile tile,
     }
     start_stream(screen);
     return true;
-}
-
-uint64_t yk_igmp_screen_revision(const struct yk_igmp_screen *screen)
-{
-    return screen->revision;
 }
 
 bool yk_igmp_screen_say(struct yk_igmp_screen *screen, const char *text, bool is_large)
@@ -335,9 +321,6 @@ static bool follow_browser(struct yk_igmp_screen *screen)
 
 static void handle_facts(struct yk_igmp_screen *screen, const struct yk_screen_facts *facts)
 {
-    bool is_first = screen->facts_at == 0;
-    uint64_t revision = screen->revision;
-
     if (facts->generation == screen->generation &&
         facts->key_frame_requests > screen->facts.key_frame_requests) {
         screen->damaged(screen->owner);
@@ -346,13 +329,7 @@ static void handle_facts(struct yk_igmp_screen *screen, const struct yk_screen_f
     screen->silent_ticks = 0;
     screen->facts_at = uv_now(screen->loop);
     count_packets(screen);
-    if (is_first) {
-        screen->revision = facts->revision;
-        send_output(screen);
-        send_message(screen);
-        send_mode(screen);
-    }
-    if ((screen->is_browser && follow_browser(screen)) || screen->revision != revision) {
+    if (screen->is_browser && follow_browser(screen)) {
         screen->changed(screen->owner);
     }
 }
@@ -430,6 +407,8 @@ static void try_to_connect(uv_timer_t *timer)
     send_output(screen);
     send_order(screen);
     send_request(screen, &screen->text, -1);
+    send_message(screen);
+    send_mode(screen);
 }
 
 struct yk_igmp_screen *yk_igmp_screen_open(uv_loop_t *loop, const char *node_id,
@@ -449,7 +428,6 @@ struct yk_igmp_screen *yk_igmp_screen_open(uv_loop_t *loop, const char *node_id,
     screen->damaged = damaged;
     screen->source.socket = screen->fallback.socket = screen->fd = -1;
     screen->text.order = YK_SCREEN_TEXT;
-    screen->revision = YK_SCREEN_REVISION;
     screen->is_browser = settings->is_browser;
     if (screen->is_browser) {
         screen->link = settings->link;

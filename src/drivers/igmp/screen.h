@@ -28,8 +28,8 @@ struct yk_igmp_progress {
 };
 
 /* Starts to connect to the player of this node. `changed` is called from the loop when the answer
- * of yk_igmp_screen_shows or yk_igmp_screen_revision has changed, and
- * `damaged` when the player asks for a key frame. NULL when there is no memory. */
+ * of yk_igmp_screen_shows has changed, and `damaged` when the player asks for a key frame. NULL
+ * when there is no memory. */
 struct yk_igmp_screen *yk_igmp_screen_open(uv_loop_t *loop, const char *node_id,
                                            const struct yk_igmp_settings *settings, void *owner,
                                            void (*changed)(void *owner),
@@ -63,8 +63,6 @@ void yk_igmp_screen_show_message(struct yk_igmp_screen *screen, const struct yk_
  * and so waits for a key frame. A picture that is held stays as it is. */
 bool yk_igmp_screen_set_tile(struct yk_igmp_screen *screen, struct yk_tile tile,
                              struct yk_bezel bezel);
-/* The protocol revision of the last player that has reported; ours until one has. */
-uint64_t yk_igmp_screen_revision(const struct yk_igmp_screen *screen);
 
 /* Writes a text over the picture until the next call, also when the player comes later. True when
  * it has the text. */

@@ -35,7 +35,6 @@ struct yk_igmp_screen {
     yk_time message_until;
     struct yk_tile tile;     /* of the source; the fallback is shown whole */
     struct yk_bezel bezel;   /* zeroed without a tile */
-    uint64_t revision;       /* of the last player that reported; ours until then */
     struct yk_mode mode;     /* as chosen */
     bool has_display_server; /* the last player that reported cannot set a mode */
     struct yk_screen_tv tv;

@@ -141,13 +141,6 @@ bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults
                  screen->address.sun_path, strerror(screen->error), screen->node.text);
         return false;
     }
-    if (yk_igmp_screen_stream(screen)->selection.key.is_set &&
-        screen->revision < YK_SCREEN_REVISION_DECRYPT) {
-        *faults = YK_FAULTS(YK_FAULT_CANNOT_DECRYPT);
-        snprintf(text, YK_REFUSAL_MAX,
-                 "the player is too old to decrypt; upgrade yoke-screen and restart it");
-        return false;
-    }
     if (explain_stream(screen, faults, text)) {
         return false;
     }
@@ -232,7 +225,7 @@ void yk_igmp_screen_describe_tv(const struct yk_igmp_screen *screen, struct yk_d
     struct yk_tv *tv = &out->traits.tv;
     bool is_overruled;
 
-    if (screen->revision >= YK_SCREEN_REVISION_TV && !screen->has_display_server) {
+    if (!screen->has_display_server) {
         out->traits.can |= YK_SETTING_BIT(YK_SETTING_MODE);
     }
     out->lacks_tv = report->state == YK_TV_ABSENT;

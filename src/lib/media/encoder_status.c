@@ -87,8 +87,6 @@ void yk_encoder_link_report(struct yk_encoder_link *link, const struct yk_encode
                       yk_fault_info(status->reduction.code)->code, link->last.reduction.detail);
         }
         (void)!send(link->socket, packet, strlen(packet), MSG_DONTWAIT | MSG_NOSIGNAL);
-    } else if (status->is_sending) {
-        (void)!send(link->socket, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
     }
 }
 
@@ -111,12 +109,9 @@ bool yk_encoder_status_read(struct yk_encoder_status *status, struct yk_slice pa
 {
     char text[YK_ENCODER_STATUS_MAX] = "", *lines = text;
 
-    *status = (struct yk_encoder_status){.is_sending = true};
+    *status = (struct yk_encoder_status){0};
     if (packet.size == 0 || packet.size >= sizeof text) {
         return false;
-    }
-    if (packet.size == 1) {
-        return true; /* from an older encoder */
     }
     memcpy(text, packet.data, packet.size);
     status->is_sending = strcmp(strsep(&lines, "\n"), "sending") == 0;

@@ -6,9 +6,7 @@
  * or warning holds until the next status. Two more lines may follow, with a second warning.
  *
  * A packet from the agent with more than one byte is instead the URL of another TV channel. It is
- * answered with YK_ENCODER_TUNED and the name of the result.
- *
- * Older agents pass a SOCK_STREAM socket and take any byte to mean "sending". */
+ * answered with YK_ENCODER_TUNED and the name of the result. */
 #pragma once
 
 #include "core/wire/fault.h"
@@ -33,7 +31,7 @@ struct yk_encoder_status {
 /* The encoder's end of the connection. Not thread-safe. */
 struct yk_encoder_link {
     int socket;
-    bool takes_status; /* false: an older agent, or none */
+    bool takes_status; /* false: no agent has started the encoder */
     struct yk_encoder_status last;
 };
 

@@ -8,22 +8,20 @@
  *   {"generation":7,"language":"deu","order":"play","program":28106}    the same, with a selection
  *   {"generation":7,"hold_ms":200,"order":"play"}    the same, with the source's hold
  *   {"bezel_height":20,"bezel_width":12,"column":2,"columns":2,"generation":7,"order":"play","row":1,"rows":2}
- *                                                the same, as one tile of a video wall; since revision 2
- *   {"generation":7,"key":"<64 hex digits>","order":"decrypt"}    like "play", for an encrypted stream; since revision 4.
- *                                                An older player refuses this name, and so shows no plain datagrams
+ *                                                the same, as one tile of a video wall
+ *   {"generation":7,"key":"<64 hex digits>","order":"decrypt"}    like "play", for an encrypted stream
  *   {"order":"stop"}                             show no stream: the screen is not paired
  *   {"large":1,"ms":2000,"order":"text","text":"Lobby"}    write this over whatever is seen
- *   {"blank":0,"mute":0,"order":"output","rotate":90,"volume":40}    for this and all later streams; since revision 1
- *   {"blank":0,"captions":1,"mute":0,"order":"output","rotate":0,"volume":40}    with captions; since revision 3
- *   {"blank":0,"dark":1,"mute":0,"order":"output","rotate":0,"volume":40}    with the video hidden; since 0.4.0
- *   {"blank":0,"mute":0,"order":"output","private":1,"rotate":0,"volume":40}    for private video; since 0.7.0
- *   {"large":0,"ms":600000,"order":"message","text":"Last orders"}    a banner, or if large the full screen; since revision 3
- *   {"mode":"1920x1080@50","order":"mode"}       the TV's mode, or "" to let the player choose; since revision 5
+ *   {"blank":0,"mute":0,"order":"output","rotate":90,"volume":40}    for this and all later streams
+ *   {"blank":0,"captions":1,"mute":0,"order":"output","rotate":0,"volume":40}    with captions
+ *   {"blank":0,"dark":1,"mute":0,"order":"output","rotate":0,"volume":40}    with the video hidden
+ *   {"blank":0,"mute":0,"order":"output","private":1,"rotate":0,"volume":40}    for private video
+ *   {"large":0,"ms":600000,"order":"message","text":"Last orders"}    a banner, or if large the full screen
+ *   {"mode":"1920x1080@50","order":"mode"}       the TV's mode, or "" to let the player choose
  *   {"order":"probe"}                            make the kernel read the TVs again; only from the parent to its player
  *   {"order":"notice"}                           with a file that holds the text; only from the parent to its player
  *
- * The player answers each "mode" with a TV report (struct yk_screen_tv), and sends another after each change. An
- * agent that sends no "mode" gets none: it would take them for facts.
+ * The player answers each "mode" with a TV report (struct yk_screen_tv), and sends another after each change.
  *
  * yoke-gateway is the player of all browser screens of a host, on one socket (yk_gateway_address). Its first order is
  *
@@ -63,11 +61,7 @@
 #define YK_SCREEN_NOTICE_MAX 2048    /* bytes, UTF-8 */
 #define YK_SCREEN_SMALL_PRINT "\n\n" /* in a text: the rest is in small type */
 
-#define YK_SCREEN_REVISION_OUTPUT 1  /* the first that knows YK_SCREEN_OUTPUT */
-#define YK_SCREEN_REVISION_TILE 2    /* the first that shows a tile */
-#define YK_SCREEN_REVISION_MESSAGE 3 /* the first that shows messages and captions */
-#define YK_SCREEN_REVISION_DECRYPT 4 /* the first that decrypts */
-#define YK_SCREEN_REVISION_TV 5      /* the first that knows YK_SCREEN_MODE */
+/* COMPATIBILITY: an agent of 0.9.0 offers no settings and no decryption without this fact. */
 #define YK_SCREEN_REVISION 5
 #define YK_SCREEN_VOLUME_MAX 100
 /* Bytes of a mode's name, terminated: "1920x1080@60", or "1920x1080i@50" if it is interlaced. The

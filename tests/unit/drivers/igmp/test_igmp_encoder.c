@@ -64,18 +64,17 @@ END_TEST
 
 START_TEST(it_sends_while_it_reports_that)
 {
-    int process;
+    struct yk_encoder_link link;
 
     open_encoder();
-    process = yk_igmp_encoder_connect(encoder, NULL, NULL);
-    ck_assert_int_ge(process, 0);
+    yk_encoder_link_init(&link, yk_igmp_encoder_connect(encoder, NULL, NULL));
     ck_assert(!yk_igmp_encoder_status(encoder)->is_sending);
-    ck_assert_int_eq(send(process, "", 1, 0), 1);
+    yk_encoder_link_report(&link, &(struct yk_encoder_status){.is_sending = true});
     wait_for_change();
     ck_assert(yk_igmp_encoder_status(encoder)->is_sending);
     wait_for_change(); /* nothing more was reported */
     ck_assert(!yk_igmp_encoder_status(encoder)->is_sending);
-    close(process);
+    close(link.socket);
     close_encoder();
 }
 END_TEST
