@@ -1,16 +1,13 @@
 """A source whose items differ in size, profile, parameter sets and sound."""
 
-import subprocess
-
 import case
 import viewer
 from file_source import X264, ffmpeg
-from lab import ROOT, Lab
-from patio import Patio, in_all_browsers, in_browsers, is_audible, video
+from lab import Lab
+from patio import Patio, in_all_browsers, is_audible, video
 from reader import Reader
 from screen import PORT
 
-FIRST_RELEASE = "c33a9129"  # with browser screens: 0.5.0
 SPS, PPS = 7, 8
 COLOURS = ("red", "yellow", "blue", "lime")
 
@@ -60,37 +57,13 @@ def test_each_change_of_parameter_sets_brings_one_header(lab: Lab) -> None:
     case.equal((sequences, times), (1, sorted(times)), "one sequence on one timeline")
 
 
-def expect_one_buffer(patio: Patio, tablet: viewer.Viewer) -> None:
+@in_all_browsers
+def items_follow_each_other_in_one_buffer(patio: Patio, tablet: viewer.Viewer) -> None:
+    play_folder(patio)
+    patio.open(tablet)
     tablet.wait_colour("lime")
     source = video(tablet, "video.src")
     for colour in COLOURS:
         case.true("black" not in tablet.wait_colour(colour), f"no black before {colour}")
     case.equal((video(tablet, "video.src"), is_audible(tablet)), (source, True), "the media source and the sound")
     patio.wait_active()
-
-
-@in_all_browsers
-def items_follow_each_other_in_one_buffer(patio: Patio, tablet: viewer.Viewer) -> None:
-    play_folder(patio)
-    patio.open(tablet)
-    expect_one_buffer(patio, tablet)
-
-
-@in_browsers(viewer.Chromium)
-def an_open_page_of_the_first_release_plays_on(patio: Patio, tablet: viewer.Chromium) -> None:
-    case.need_program("git")
-    names = [f"{FIRST_RELEASE}:src/page/viewer/{name}.js" for name in ("display", "playback", "sequence", "connection")]
-    scripts = subprocess.run(["git", "-C", ROOT, "show", *names], capture_output=True, text=True, check=False)
-    if scripts.returncode != 0:
-        raise case.Skip(f"commit {FIRST_RELEASE} is not in the git history here; use a full clone")
-    play_folder(patio)
-    tablet.devtools("Network.enable")
-    tablet.devtools("Network.setBlockedURLs", urls=["*/page.js"])
-    tablet.open(patio.screen.link)
-    tablet.devtools("Runtime.evaluate", expression=scripts.stdout)
-    tablet.wait_state("connected")
-    tablet.keys("Enter")
-    patio.gateway.process.kill()
-    patio.gateway.start()
-    expect_one_buffer(patio, tablet)
-    case.true(tablet.run("return sequence.playback.reordering") < 1, "a header does not raise its delay")

@@ -11,7 +11,7 @@ PORT = 22000
 
 
 def source_at_relay_port(lab: Lab) -> Crowd:
-    """Announces no address, like another implementation or an agent of 0.1.0."""
+    """Announces no address, like another implementation."""
     crowd = Crowd(lab.host("sender"), relay_port=PORT)
     crowd.add("encoder-1", "producer", "Encoder")
     crowd.update("encoder-1", media={"group": "239.10.1.1", "port": 5004})

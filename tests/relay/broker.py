@@ -83,7 +83,7 @@ def test_a_relay_that_may_not_read_is_reported_by_the_others(lab):
         + "".join(f"user {name}\ntopic read {TOPIC}/+\n" for name in ("centre", "hall-2"))
     )
     campus.broker.restart()
-    # Release 0.3.0 sends heartbeats without "receives".
+    # A heartbeat need not have "receives".
     campus.broker.host.spawn(
         "old",
         [

@@ -76,7 +76,7 @@ RECOVERY_BASICS = (
     "surroundings.a_tablet restore.an_old_backup without_tv"
 )
 VENUE = f"{CODE} {RIGS} systemd/* examples/* tests/venue/*"
-RELAY = f"{CODE} {RIGS} tests/relay/* tests/upgrade/*"
+RELAY = f"{CODE} {RIGS} tests/relay/*"
 RELEASE = "tools/release/* tests/release/* tests/lib/*"
 GATEWAY = f"{SRC} !src/page/control/* !src/page/box/* !src/page/monitor/* {RIGS} tests/gateway/*"
 PRESENT = f"{SRC} !src/page/box/* !src/page/monitor/* {RIGS} tests/present/*"
