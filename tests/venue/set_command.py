@@ -133,7 +133,7 @@ def test_a_screen_says_what_it_cannot_do(lab):
         "results",
     )
     true("bar-2 does not support volume" in done.err, done.err)
-    true("upgrade yoke" in exits(desk.yoke("set", "bar-3", "mute=on"), 1, "an old screen").err, "the remedy")
+    true("does not support settings" in exits(desk.yoke("set", "bar-3", "mute=on"), 1, "a bare node").err, "the cause")
     case.refused(desk.yoke("set", "bar-1", "mute=on", "fallback=signag"), 64, "did you mean signage")
     case.refused(desk.yoke("set", "bar-1", "mute=on", "fallback=bar-2"), 64, "not a video source")
     wait_settings(able, {"volume": 7})

@@ -135,7 +135,7 @@ def test_a_wall_that_cannot_be_made_changes_nothing(lab):
         (("tv-1", "sat", "--wall", "1x1"), 64, "ROWSxCOLUMNS"),
         (("tv-*", "sat", "--wall", "17x1"), 64, "ROWSxCOLUMNS"),
         (("tv-1", "tv-22", "sat", "--wall", "1x2"), 69, "did you mean tv-2"),
-        (("tv-1", "old", "sat", "--wall", "1x2"), 1, "old: is too old for video walls"),
+        (("tv-1", "old", "sat", "--wall", "1x2"), 1, "old: does not support video walls"),
         (("tv-1", "external", "sat", "--wall", "1x2"), 1, "external player"),
     ):
         case.refused(desk.yoke("pair", *words), status, text)

@@ -44,7 +44,7 @@ struct yk_traits {
     bool has_volume;
     uint8_t volume;       /* as read from its device, where the setting does not tell; 0 to 100 */
     yk_formats decodes;   /* 0: not stated, so the screen is offered every source */
-    yk_setting_set can;   /* 0: the node is too old for settings */
+    yk_setting_set can;   /* 0: the node supports no settings */
     struct yk_id showing; /* the fallback source, while the screen plays it */
     struct yk_id system;  /* the switcher of which the node is an input or output */
     /* host or host:port of the appliance that the node drives; "": none */

@@ -28,7 +28,8 @@ const char *yk_link_end_text(enum yk_link_end end)
                               "--psk-file FILE\" on both",
         [YK_LINK_CERTIFICATE] = "the peer has a certificate instead of the site key; check which "
                                 "program listens on that port",
-        [YK_LINK_NOT_TLS] = "the peer does not speak TLS 1.3; both ends need yoke 0.3.0 or later",
+        [YK_LINK_NOT_TLS] = "the peer does not speak TLS 1.3; check which program listens on "
+                            "that port",
         [YK_LINK_BAD_MESSAGE] = "the peer sent an invalid message; upgrade yoke on both hosts",
         [YK_LINK_CORRUPTED] = "encrypted data arrived damaged; check the network",
         [YK_LINK_STALLED] = "the TLS handshake stalled; check the other host's agent and firewall",

@@ -163,7 +163,7 @@ const struct yk_problem *yk_problem_of(const struct yk_problems *problems, const
     return NULL;
 }
 
-/* Old agents announce no address, so any node of the network may have to name it. */
+/* A node need not announce an address, so any node of the network may have to name it. */
 static void write_network(char *out, const struct yk_peers *peers, const struct yk_peer *member)
 {
     const struct yk_peer *peer = NULL;

@@ -291,10 +291,10 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
     } else if (screen->state == YK_STATE_ACTIVE && yk_usb_is_partial(source)) {
         verdict = (struct yk_node_verdict){0}; /* it has all that the source offers */
     } else if (!yk_can_reach(source, screen) && source->kind == screen->kind) {
-        /* An old agent joins the group anyway, and may report another source's picture as active. */
+        /* Another implementation may join the group anyway, and show another source's picture. */
         verdict = yk_verdict_make(YK_FAULT_OTHER_NETWORK, &screen->entry.id, screen->role);
     } else if (verdict.fault == YK_FAULT_NONE && yk_lacks_decryption(screen, source)) {
-        /* An old agent blames the stream, or reports its external player as active. */
+        /* Another implementation may blame the stream, or report its player as active. */
         verdict = yk_verdict_make(YK_FAULT_CANNOT_DECRYPT, &screen->entry.id, screen->role);
     }
     if (verdict.fault != YK_FAULT_NONE &&

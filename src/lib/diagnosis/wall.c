@@ -27,15 +27,14 @@ const char *yk_wall_remedy(const struct yk_peer *screen)
         return "is an output of a switcher, which cannot show a part of a picture";
     }
     if (screen->traits.can == 0) {
-        return "is too old for video walls; upgrade yoke on its host";
+        return "does not support video walls; choose another screen";
     }
     if (screen->traits.decodes == YK_FORMAT_CHANNEL) {
         return "video walls are not enabled for this receiver, or its model has none; enable "
                "them with Change under Devices if a box controls it, or else with \"yoke change ID "
                "--video-wall\" on its host, or the import's column video_wall";
     }
-    return "is too old for video walls, or uses an external player; upgrade yoke on its host and "
-           "use yoke's own player";
+    return "does not support video walls; if it uses an external player, use yoke's own player";
 }
 
 /* The screens that have one tile. There are several if two walls show the same source. */

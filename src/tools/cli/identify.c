@@ -240,8 +240,8 @@ static void explain(const struct run *run)
 {
     static const char *const reasons[] = {
         [YK_UNSHOWN_UNKNOWN] = "did not respond: they are offline, use neither the built-in player "
-                               "nor a Just Add Power receiver, run an older yoke, or have a clock "
-                               "offset of more than an hour; see yoke list",
+                               "nor a Just Add Power receiver, or have a clock offset of "
+                               "more than an hour; see yoke list",
         [YK_UNSHOWN_OFFLINE] = "did not show the name: the receiver is offline; see yoke list",
         [YK_UNSHOWN_NO_BROWSER] = "did not show the name: the browser is closed or hidden",
         [YK_UNSHOWN_UNSUPPORTED] =

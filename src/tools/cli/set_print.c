@@ -82,9 +82,9 @@ static void add_values(struct yk_json_writer *line, const struct yk_settings *se
 static const char *why_no_settings(const struct yk_peer *peer)
 {
     return peer->role == YK_ROLE_PRODUCER
-               ? "its media leave no room for a new name, or it is too old for settings; shorten "
-                 "its media, or upgrade yoke on its host"
-               : "too old for settings; upgrade yoke on its host";
+               ? "its media leave no room for a new name, or it does not support settings; shorten "
+                 "its media if they are long"
+               : "the node does not support settings; configure it on its own host";
 }
 
 void yk_set_print_settings(const struct yk_peers *peers, const struct yk_peer *peer, bool is_json)

@@ -11,7 +11,7 @@ enum yk_set_outcome {
     YK_SET_RUNNING,
     YK_SET_SAVED,
     YK_SET_UNSUPPORTED, /* the node supports none of the keys */
-    YK_SET_UPGRADE,     /* the node predates settings */
+    YK_SET_UPGRADE,     /* the node supports no settings */
     YK_SET_SUPERSEDED,  /* it has a newer, different value */
     YK_SET_WAITING,     /* it is offline or unknown, and gets them from other agents */
     YK_SET_NOT_SAVED,   /* it reports that it cannot save them */

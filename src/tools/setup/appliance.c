@@ -121,7 +121,6 @@ bool yk_appliance_set_channel(json_t *document, int channel)
     return differs;
 }
 
-/* Older releases refuse the member, so it is removed instead of being set to false. */
 bool yk_appliance_set_walls(json_t *document, bool has_walls)
 {
     json_t *driver = json_object_get(document, "driver");

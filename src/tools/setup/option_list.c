@@ -25,7 +25,6 @@ bool yk_option_is_reset(const struct yk_options *options, const char *option)
     return yk_option_list_has(options->reset, yk_option_list_next(&option));
 }
 
-/* Older releases refuse these members, so a reset removes them. */
 void yk_option_set_member(json_t *object, const char *member, json_t *value,
                           const struct yk_options *options, const char *option)
 {

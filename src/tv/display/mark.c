@@ -5,7 +5,7 @@
 
 #include "base/file.h"
 
-#define FILE_MAX 256 /* release 0.2.0 reads no more */
+#define FILE_MAX 256
 #define COUNT(array) (sizeof(array) / sizeof *(array))
 
 static const char *const powers[] = {

@@ -46,7 +46,7 @@ static void announce(struct producer *self, const struct yk_usbip_facts *facts)
     char media[YK_FRAME_MAX] = "";
 
     if (self->stage != YK_USBIP_OFFERING) {
-        /* A port keeps its imports if there are no media. With this list, 0.3.0 releases them too. */
+        /* A port keeps its imports if there are no media. */
         snprintf(media, sizeof media,
                  "{\"busids\":[],\"host\":\"%s\",\"%s\":%u,\"withdrawn\":true}", facts->host,
                  self->settings.encrypt ? "tls_port" : "port", self->settings.port);

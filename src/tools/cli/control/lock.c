@@ -24,7 +24,7 @@ static json_t *request_of(const struct yk_options *options, bool is_dry)
                      is_dry ? json_true() : NULL);
 }
 
-/* An older server refuses the question, and nothing is printed. */
+/* Prints nothing if the server refuses; the request for the lock then reports why. */
 static void print_stopped_runs(const struct yk_options *options)
 {
     struct yk_refusal why;

@@ -85,7 +85,7 @@ const struct yk_verb yk_verb_previews = {
     .summary = "list the sources' previews, or turn one on or off",
     .about = "Lists each video source with its preview setting, and the reason if it has no\n"
              "preview. An admin can change the setting. \"auto\", the default, is on except for\n"
-             "desktops, a desk's computers, and sources whose agent is too old to say\n"
+             "desktops, a desk's computers, and sources whose agent does not announce\n"
              "whether they are a desktop.\n"
              "\n"
              "  yoke previews lectern-pc on\n",

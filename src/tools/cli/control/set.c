@@ -73,7 +73,7 @@ static void print_settings(json_t *screen, bool is_json)
     }
     yk_print(stdout, "%s%s: %s (%s%s)", yk_client_text(screen, "id", ""),
              is_live ? "" : " (offline)", values[0] != 0 ? values : "defaults",
-             keys[0] != 0 ? "supports " : "too old for settings; upgrade it", keys);
+             keys[0] != 0 ? "supports " : "does not support settings", keys);
 }
 
 /* The log's filters resolve a word as a switch does, and need only the right to look. */
@@ -165,8 +165,9 @@ static json_t *name_result(const json_t *device, const char *name)
 
     if (json_array_size(json_object_get(device, "can")) == 0) {
         json_object_update_new(
-            result, json_pack("{s:s, s:s, s:s}", "outcome", "refused", "reason", "upgrade", "text",
-                              "only the control server has the name; upgrade the node"));
+            result,
+            json_pack("{s:s, s:s, s:s}", "outcome", "refused", "reason", "upgrade", "text",
+                      "only the control server has the name, because the node cannot store it"));
     } else if (is_name_pending(device)) {
         json_object_update_new(
             result,

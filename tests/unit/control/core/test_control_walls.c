@@ -253,7 +253,7 @@ START_TEST(one_screen_that_cannot_join_stops_its_wall_and_nothing_else)
     COLUMNS("1212");
     make_old("patio");
     TEXT(result_of(LINES(LINE("tv-1", "news", 1) "," LINE("patio", "news", 2)), 0),
-         "patio: is too old for video walls");
+         "patio: does not support video walls");
     SHOWS("tv-1", "sat");
     ck_assert(json_is_null(json_object_get(screen_view("patio"), "tile")));
     bar_power("patio", false);
