@@ -288,7 +288,7 @@ def test_plain_forged_truncated_and_replayed_datagrams_are_never_shown(lab: Lab)
 def test_a_screen_with_an_external_player_says_that_it_cannot_decrypt(lab: Lab) -> None:
     """It is paired before the source exists, because the tools would refuse."""
     external = case.decoder(lab, "vlc", driver={"type": "igmp", "interface": "eth0", "command": ["sleep", "600"]})
-    case.pair(external, external.id, "red", wait="applied")
+    case.pair(external, external.id, "red", "--blind", wait="applied")
     fallback.encode(lab, RED, "red", encrypt=True)
     wait_fault(external, "cannot-decrypt")
 
