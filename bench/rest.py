@@ -97,11 +97,11 @@ def listen(args):
 
 
 def history(args):
-    """CPU of `yoke snoop --history` beside that of 0.8.0's `-q`: while 1,000 nodes appear, and at rest."""
+    """CPU of `yoke snoop --history` beside the last release's `-q`: while 1,000 nodes appear, and at rest."""
     nodes, samples = 1000, Samples()
     with Lab() as lab:
         key = agent.key_file(lab.dir)
-        released = releases.unpack(releases.COMMITS["0.8.0"], lab.dir / "release")
+        released = releases.unpack(releases.COMMITS[releases.LAST], lab.dir / "release")
         processes = {
             name: lab.host(name).spawn_listener(name, [yoke, "snoop", option, "--interface", "eth0", "--psk-file", key],
                                                 agent.GROUP)
