@@ -1,5 +1,4 @@
 /* name.h - the one rule for names of screens, sources, rooms, presets and accounts.
- * It needs utf8proc, so only the tools and the control server use it.
  * All functions are thread-safe, and abort when out of memory. */
 #pragma once
 

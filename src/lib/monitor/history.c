@@ -43,7 +43,6 @@ struct yk_history {
     struct record *first_due, *last_due;
     struct yk_other_keys other_keys;
     struct yk_gap gap;
-    uint8_t address[4]; /* of this host; zero in a capture */
     struct record records[];
 };
 
@@ -98,51 +97,13 @@ static void report(const struct yk_history *history, struct yk_history_entry ent
 
 /* ---- what a silence says */
 
-static bool is_this_host(const struct yk_history *history, struct yk_address address)
+/* `peer` may be NULL. */
+static enum yk_silence silence_of(struct yk_history *history, const struct yk_peer *peer)
 {
-    return address.network == YK_OWN_NETWORK &&
-           memcmp(address.ip, history->address, sizeof address.ip) == 0;
-}
-
-/* True if the latest gap has kept us from hearing the node. */
-static bool was_out_of_reach(const struct yk_history *history, const struct yk_peer *peer)
-{
-    return history->gap.began_at != 0 &&
-           (history->gap.deaf_at != 0 || !is_this_host(history, peer->source.address));
-}
-
-/* In a capture, an outage of all nodes looks like a gap, so their silence is told as usual. */
-static bool is_excused(const struct yk_history *history, const struct yk_peer *peer)
-{
-    return history->gap.cause != YK_GAP_CAPTURE && was_out_of_reach(history, peer);
-}
-
-/* True until we have listened for a peer timeout since `then`, which is on the listening clock. */
-static bool is_recent(const struct yk_history *history, yk_time then)
-{
-    return then != 0 && yk_gap_clock(&history->gap, history->now) < then + YK_PEER_TIMEOUT;
-}
-
-static bool is_unheard_since_gap(struct yk_history *history, const struct yk_peer *peer)
-{
-    return record_of(history, peer)->heard_at <= history->gap.began_at;
-}
-
-/* True if the node has timed out only because of gaps. */
-static bool is_hidden(struct yk_history *history, const struct yk_peer *peer)
-{
-    return peer->presence == YK_PRESENCE_LOST && is_excused(history, peer) &&
-           is_recent(history, record_of(history, peer)->heard_at) &&
-           (!is_this_host(history, peer->source.address) ||
-            history->now < history->gap.deaf_at + YK_PEER_TIMEOUT);
-}
-
-/* True if the node has not been heard since a gap that has only just ended. `peer` may be NULL. */
-static bool is_lost_in_gap(struct yk_history *history, const struct yk_peer *peer)
-{
-    return peer != NULL && peer->presence == YK_PRESENCE_LOST && is_excused(history, peer) &&
-           is_unheard_since_gap(history, peer) &&
-           is_recent(history, history->gap.began_at + 2 * YK_HISTORY_RECHECK_TIME);
+    if (peer == NULL) {
+        return YK_SILENCE_PLAIN;
+    }
+    return yk_gap_silence(&history->gap, peer, record_of(history, peer)->heard_at, history->now);
 }
 
 static bool awaits_twin(const struct yk_history *history, const struct yk_peer *peer)
@@ -157,7 +118,7 @@ static bool is_any_hidden(struct yk_history *history)
 
     do {
         peer = yk_peers_next(history->peers, peer);
-    } while (peer != NULL && !is_hidden(history, peer));
+    } while (peer != NULL && silence_of(history, peer) != YK_SILENCE_HIDDEN);
     return peer != NULL;
 }
 
@@ -174,15 +135,15 @@ static bool find_condition(struct yk_history *history, const struct yk_peer *pee
     const struct yk_peer *source = yk_peers_find(peers, &peer->pairing.producer);
     enum yk_fault reported = record_of(history, peer)->node.reported.picture.fault;
     bool is_live = peer->presence == YK_PRESENCE_LIVE;
-    bool is_here = is_this_host(history, peer->source.address);
-    bool may_be_unheard = is_here && is_recent(history, history->gap.began_at);
+    bool is_here = yk_gap_is_here(&history->gap, peer->source.address);
+    bool may_be_unheard = is_here && yk_gap_is_recent(&history->gap, history->now);
 
-    if (is_hidden(history, peer) || awaits_twin(history, peer) ||
+    if (silence_of(history, peer) == YK_SILENCE_HIDDEN || awaits_twin(history, peer) ||
         (is_live && source != NULL && awaits_twin(history, source))) {
         return false;
     }
     if (is_live && peer->pairing.producer.size > 0 &&
-        (source != NULL ? is_hidden(history, source) : may_be_unheard)) {
+        (source != NULL ? silence_of(history, source) == YK_SILENCE_HIDDEN : may_be_unheard)) {
         *condition = yk_condition_given(peers, peer, yk_verdict_without_source(peers, peer));
         return is_here;
     }
@@ -223,7 +184,7 @@ static void complete_entry(void *owner, const struct yk_history_entry *of_node)
     entry.is_meanwhile = record->is_meanwhile;
     if (entry.kind == YK_HISTORY_RETURNED) {
         entry.is_unclean = record->run == RUN_BROKEN;
-        if (is_excused(history, entry.peer) &&
+        if (yk_gap_excuses(&history->gap, entry.peer) &&
             record->node.reported.left_at < history->gap.ended_at) {
             entry.duration = 0;
         }
@@ -249,7 +210,8 @@ static void check(struct yk_history *history, const struct yk_peer *peer)
         return;
     }
     if (condition.verdict.fault != YK_FAULT_NONE &&
-        is_lost_in_gap(history, yk_peers_find(history->peers, &condition.verdict.node))) {
+        silence_of(history, yk_peers_find(history->peers, &condition.verdict.node)) ==
+            YK_SILENCE_UNDATED) {
         record->is_meanwhile = true;
     }
     if (record->run == RUN_BROKEN && record->node.reported.picture.is_live) {
@@ -288,17 +250,18 @@ static void check_with_partners(struct yk_history *history, const struct yk_peer
 
 static void on_announcement(struct yk_history *history, const struct yk_peer *peer)
 {
+    const struct yk_gap *gap = &history->gap;
     struct record *record = record_of(history, peer);
     enum yk_fault reported = record->node.reported.picture.fault;
     uint64_t digest = yk_body_hash(&history->observer->site.receiver.decoder) + peer->lacks_stream +
                       2U * peer->source.is_two;
 
-    if (is_recent(history, history->gap.began_at) && is_excused(history, peer) &&
-        is_unheard_since_gap(history, peer)) {
+    if (yk_gap_is_recent(gap, history->now) && yk_gap_excuses(gap, peer) &&
+        record->heard_at <= gap->began_at) {
         record->is_meanwhile = true;
         record->digest = 0;
     }
-    record->heard_at = yk_gap_clock(&history->gap, history->now);
+    record->heard_at = yk_gap_clock(gap, history->now);
     if (record->run == RUN_STARTING) {
         bool is_same_host = memcmp(record->host, peer->traits.address.ip, sizeof record->host) == 0;
 
@@ -335,7 +298,7 @@ static void on_started(struct yk_history *history, const struct yk_peer *peer,
         !peer->source.is_two && memcmp(peer->source.address.ip, from.ip, sizeof from.ip) == 0;
     bool may_have_stopped =
         peer->presence == YK_PRESENCE_GONE || record->run == RUN_STOPPING ||
-        (was_out_of_reach(history, peer) && is_unheard_since_gap(history, peer));
+        (yk_gap_covers(&history->gap, peer) && record->heard_at <= history->gap.began_at);
 
     record->run = is_same_sender && !may_have_stopped ? RUN_STARTING : RUN_GOING;
     memcpy(record->host, peer->traits.address.ip, sizeof record->host);
@@ -358,7 +321,7 @@ static bool may_be_answered(const struct yk_history *history, const struct yk_pe
 {
     return operation->outcome == YK_SEEN_UNANSWERED &&
            (yk_history_is_in_gap(history) || operation->asked < history->gap.ended_at) &&
-           (screen == NULL || was_out_of_reach(history, screen));
+           (screen == NULL || yk_gap_covers(&history->gap, screen));
 }
 
 static void on_change(struct yk_history *history, const struct yk_change *change)
@@ -422,34 +385,13 @@ void yk_history_network(struct yk_history *history, bool has_network, const uint
     if (!has_network && !yk_history_is_in_gap(history)) {
         yk_history_gap(history, YK_GAP_NETWORK, 0, now);
     }
-    yk_gap_network(&history->gap, has_network, now);
-    if (address != NULL) {
-        memcpy(history->address, address, sizeof history->address);
-    } else {
-        history->gap.deaf_at = now;
-    }
+    yk_gap_network(&history->gap, has_network, address, now);
 }
 
 static void end_gap(struct yk_history *history)
 {
     yk_gap_close(&history->gap, history->now);
     report(history, (struct yk_history_entry){.gap = history->gap.cause}, YK_HISTORY_GAP_ENDED);
-}
-
-static void follow_gap(struct yk_history *history, const struct yk_received_frame *received)
-{
-    struct yk_gap *gap = &history->gap;
-    bool is_other_host =
-        received->verdict == YK_DROP_NONE && !is_this_host(history, received->from);
-
-    if (gap->state == YK_GAP_WAITING && (is_other_host || gap->cause == YK_GAP_CAPTURE)) {
-        end_gap(history);
-    } else if (gap->cause == YK_GAP_CLOCK_BACK && received->verdict == YK_DROP_STALE &&
-               yk_receiver_is_ahead(&history->observer->site.receiver, received->frame.seq,
-                                    history->now)) {
-        yk_gap_open(gap, YK_GAP_CLOCK_BACK, history->now); /* we are still unable to hear */
-        gap->deaf_at = history->now;
-    }
 }
 
 /* ---- entry points */
@@ -459,8 +401,9 @@ void yk_history_follow(struct yk_history *history, const struct yk_received_fram
     const struct yk_observer *observer = history->observer;
 
     history->now = observer->now;
-    if (received != NULL && yk_history_is_in_gap(history)) {
-        follow_gap(history, received);
+    if (received != NULL && yk_history_is_in_gap(history) &&
+        yk_gap_receive(&history->gap, &observer->site.receiver, received, history->now)) {
+        end_gap(history);
     }
     for (size_t i = 0; i < observer->change_count; i++) {
         on_change(history, &observer->changes[i]);

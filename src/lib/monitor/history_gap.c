@@ -1,6 +1,11 @@
 #include "monitor/history_gap.h"
 
 #include <assert.h>
+#include <string.h>
+
+#include "core/wire/times.h"
+
+#define REPORT_TIME (2 * YK_SECOND) /* from a timeout to its line: two checks of the history */
 
 yk_time yk_gap_clock(const struct yk_gap *gap, yk_time now)
 {
@@ -19,8 +24,13 @@ void yk_gap_open(struct yk_gap *gap, enum yk_gap_cause cause, yk_time now)
     gap->due = cause == YK_GAP_CAPTURE ? YK_TIME_NEVER : now + YK_GAP_TIMEOUT;
 }
 
-void yk_gap_network(struct yk_gap *gap, bool has_network, yk_time now)
+void yk_gap_network(struct yk_gap *gap, bool has_network, const uint8_t address[4], yk_time now)
 {
+    if (address != NULL) {
+        memcpy(gap->address, address, sizeof gap->address);
+    } else {
+        gap->deaf_at = now;
+    }
     if (gap->state == YK_GAP_WAITING && !has_network) {
         gap->state = YK_GAP_CUT_OFF;
         gap->timeout_left = gap->due > now ? gap->due - now : 0;
@@ -28,6 +38,22 @@ void yk_gap_network(struct yk_gap *gap, bool has_network, yk_time now)
         gap->state = YK_GAP_WAITING;
         gap->due = now + gap->timeout_left;
     }
+}
+
+bool yk_gap_receive(struct yk_gap *gap, const struct yk_receiver *receiver,
+                    const struct yk_received_frame *received, yk_time now)
+{
+    bool is_other_host = received->verdict == YK_DROP_NONE && !yk_gap_is_here(gap, received->from);
+
+    if (gap->state == YK_GAP_WAITING && (is_other_host || gap->cause == YK_GAP_CAPTURE)) {
+        return true;
+    }
+    if (gap->cause == YK_GAP_CLOCK_BACK && received->verdict == YK_DROP_STALE &&
+        yk_receiver_is_ahead(receiver, received->frame.seq, now)) {
+        yk_gap_open(gap, YK_GAP_CLOCK_BACK, now); /* we are still unable to hear */
+        gap->deaf_at = now;
+    }
+    return false;
 }
 
 yk_time yk_gap_deadline(const struct yk_gap *gap)
@@ -44,4 +70,49 @@ void yk_gap_close(struct yk_gap *gap, yk_time now)
     gap->state = YK_GAP_CLOSED;
     gap->ended_at = now;
     gap->total = now - (gap->began_at + listened); /* may wrap, which the clock undoes */
+}
+
+/* ---- what a silence says */
+
+/* True until we have listened for a peer timeout since `then`, which is on the listening clock. */
+static bool is_recent(const struct yk_gap *gap, yk_time then, yk_time now)
+{
+    return then != 0 && yk_gap_clock(gap, now) < then + YK_PEER_TIMEOUT;
+}
+
+bool yk_gap_is_recent(const struct yk_gap *gap, yk_time now)
+{
+    return is_recent(gap, gap->began_at, now);
+}
+
+bool yk_gap_is_here(const struct yk_gap *gap, struct yk_address address)
+{
+    return address.network == YK_OWN_NETWORK &&
+           memcmp(address.ip, gap->address, sizeof address.ip) == 0;
+}
+
+bool yk_gap_covers(const struct yk_gap *gap, const struct yk_peer *peer)
+{
+    return gap->began_at != 0 && (gap->deaf_at != 0 || !yk_gap_is_here(gap, peer->source.address));
+}
+
+bool yk_gap_excuses(const struct yk_gap *gap, const struct yk_peer *peer)
+{
+    return gap->cause != YK_GAP_CAPTURE && yk_gap_covers(gap, peer);
+}
+
+enum yk_silence yk_gap_silence(const struct yk_gap *gap, const struct yk_peer *peer,
+                               yk_time heard_at, yk_time now)
+{
+    if (peer->presence != YK_PRESENCE_LOST || !yk_gap_excuses(gap, peer)) {
+        return YK_SILENCE_PLAIN;
+    }
+    if (is_recent(gap, heard_at, now) &&
+        (!yk_gap_is_here(gap, peer->source.address) || now < gap->deaf_at + YK_PEER_TIMEOUT)) {
+        return YK_SILENCE_HIDDEN;
+    }
+    if (heard_at <= gap->began_at && is_recent(gap, gap->began_at + REPORT_TIME, now)) {
+        return YK_SILENCE_UNDATED;
+    }
+    return YK_SILENCE_PLAIN;
 }

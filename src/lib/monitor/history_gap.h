@@ -2,7 +2,7 @@
  * nothing about them. No I/O, no clock. */
 #pragma once
 
-#include "core/wire/types.h"
+#include "core/site/observer.h"
 
 /* How long other hosts may stay unheard once the network is back: a switch that runs a spanning tree
  * forwards nothing for 30 s. */
@@ -31,15 +31,36 @@ struct yk_gap {
     yk_time timeout_left;
     yk_time began_at; /* on the listening clock */
     yk_time ended_at;
-    yk_time total; /* of all gaps that have ended */
+    yk_time total;      /* of all gaps that have ended */
+    uint8_t address[4]; /* of this host; zero in a capture */
+};
+
+enum yk_silence {
+    YK_SILENCE_PLAIN,  /* the node is heard, or its silence is to be told as usual */
+    YK_SILENCE_HIDDEN, /* it has timed out only because of gaps, so nothing is known yet */
+    YK_SILENCE_UNDATED /* it has really gone, at some time in the gap that has just ended */
 };
 
 /* The listening clock, which stands still in a gap. */
 yk_time yk_gap_clock(const struct yk_gap *gap, yk_time now);
 /* Opens a gap, or gives the open one this cause. */
 void yk_gap_open(struct yk_gap *gap, enum yk_gap_cause cause, yk_time now);
-/* Tells an open gap whether this host has a network. */
-void yk_gap_network(struct yk_gap *gap, bool has_network, yk_time now);
+/* Tells the state of this host's network; see yk_history_network. */
+void yk_gap_network(struct yk_gap *gap, bool has_network, const uint8_t address[4], yk_time now);
+/* Shows a frame to an open gap. True if the gap has to be closed. */
+bool yk_gap_receive(struct yk_gap *gap, const struct yk_receiver *receiver,
+                    const struct yk_received_frame *received, yk_time now);
 /* When the gap has to be closed although no other host is heard. */
 yk_time yk_gap_deadline(const struct yk_gap *gap);
 void yk_gap_close(struct yk_gap *gap, yk_time now);
+
+/* True in a gap, and until every node has had the time to be heard again. */
+bool yk_gap_is_recent(const struct yk_gap *gap, yk_time now);
+bool yk_gap_is_here(const struct yk_gap *gap, struct yk_address address);
+/* True if the latest gap has kept us from hearing the node. */
+bool yk_gap_covers(const struct yk_gap *gap, const struct yk_peer *peer);
+/* The same, except in a capture: an outage of all nodes looks like its gap, and must be told. */
+bool yk_gap_excuses(const struct yk_gap *gap, const struct yk_peer *peer);
+/* `heard_at` is the node's last announcement on the listening clock, or 0. */
+enum yk_silence yk_gap_silence(const struct yk_gap *gap, const struct yk_peer *peer,
+                               yk_time heard_at, yk_time now);

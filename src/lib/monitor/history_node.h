@@ -43,8 +43,8 @@ struct yk_history_entry {
     bool is_meanwhile;      /* it was found after a gap, so its time is not known */
     bool is_unclean;        /* RETURNED, RESTARTED: its agent has started without a bye */
     enum yk_fault fault;    /* the fault or warning that has begun or ended */
-    yk_time
-        duration; /* RETURNED: the absence; GAP: the silence or the clock's step; 0: not known */
+    /* RETURNED: the absence; GAP: the silence or the clock's step; 0: not known */
+    yk_time duration;
     enum yk_gap_cause gap;                /* GAP, GAP_ENDED */
     struct yk_origin_parts by;            /* who switched, if the frames prove it */
     const struct yk_operation *operation; /* SWITCH_FAILED */
