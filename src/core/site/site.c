@@ -1,5 +1,7 @@
 #include "core/site/site.h"
 
+#include <assert.h>
+
 #include "core/wire/node_event.h"
 
 size_t yk_site_memory(uint32_t tracked)
@@ -163,6 +165,7 @@ static struct yk_refused *entry_for(struct yk_site *site, const struct yk_refuse
             spare = at;
         }
     }
+    assert(oldest != NULL); /* only one entry can be the sought one */
     return spare != NULL && is_recent(oldest, refused->at) ? spare : oldest;
 }
 
