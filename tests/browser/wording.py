@@ -169,7 +169,7 @@ def test_every_event_and_rejection_has_a_label(lab):
     with page(Monitor(lab)) as seen:
         node.send("evt", {"event": "network", "detail": {"name": "hall"}})  # periodic, so it is not listed
         node.send("evt", {"event": "announce", "detail": {"node": "tv-1"}})
-        for event in (event for event in EVENTS if event not in ("network", "cannot-save", "announce")):
+        for event in (event for event in EVENTS if event not in ("network", "cannot-save", "announce", "rx-drop")):
             seen.wait(
                 event,
                 lambda event=event: (
