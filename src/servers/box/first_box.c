@@ -127,7 +127,7 @@ static enum owner find_owner(void)
     enum owner owner = json_is_array(accounts) ? OWNER_NONE : OWNER_UNKNOWN;
 
     for (size_t i = 0; i < json_array_size(accounts); i++) {
-        /* An older server, which runs until an upgrade restarts it, lacks the member. */
+        /* An answer without the member must not open the site to a new owner. */
         if (!json_is_false(json_object_get(json_array_get(accounts, i), "site_owner"))) {
             owner = OWNER_EXISTS;
         }

@@ -162,7 +162,7 @@ bool yk_device_is_live(const struct yk_control *control, const struct yk_device 
     return yk_peers_is_live(&control->observer.site.peers, &device->entry.id);
 }
 
-/* An older agent announces no traits, but only an appliance is switched to a channel. */
+/* A node need not announce traits, but only an appliance is switched to a channel. */
 bool yk_is_foreign_route(const struct yk_control *control, const struct yk_device *screen,
                          const struct yk_position *position, const struct yk_id *other)
 {

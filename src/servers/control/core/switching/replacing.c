@@ -327,7 +327,7 @@ bool yk_stays_replaced(struct yk_control *control, const struct yk_peer *peer)
     if (address == NULL) {
         return false;
     }
-    /* An older agent announces no address. */
+    /* A node need not announce an address. */
     if ((address[0] == 0 || yk_text_is(address, peer->traits.device)) &&
         (is_unproven || yk_faults_has(yk_faults_of(peer), YK_FAULT_DEVICE_OFFLINE))) {
         return true;
