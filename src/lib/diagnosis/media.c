@@ -104,6 +104,11 @@ static bool has_shape(const struct yk_json *json, const struct shape *shape, siz
     return true;
 }
 
+static bool is_encrypted_usb(const struct yk_json *json)
+{
+    return yk_json_member(json, 0, "tls_port") != 0 && yk_json_member(json, 0, "port") == 0;
+}
+
 void yk_media_brief(char out[YK_MEDIA_TEXT_MAX], struct yk_slice media)
 {
     struct yk_json json;
@@ -113,7 +118,7 @@ void yk_media_brief(char out[YK_MEDIA_TEXT_MAX], struct yk_slice media)
     for (size_t i = 0; known && i < sizeof shapes / sizeof shapes[0]; i++) {
         if (has_shape(&json, &shapes[i], values)) {
             shapes[i].write(out, &json, values);
-            if (yk_media_is_encrypted(media) || yk_media_is_sealed(media)) {
+            if (is_encrypted_usb(&json) || yk_media_is_sealed(media)) {
                 yk_append(out, YK_MEDIA_TEXT_MAX, " ", "(encrypted)");
             }
             return;
@@ -128,14 +133,6 @@ bool yk_media_is_input(struct yk_slice media)
 
     return yk_json_index_canonical(&json, media) && json.tokens[0].type == YK_JSON_OBJECT &&
            yk_json_member(&json, 0, "input_port") != 0;
-}
-
-bool yk_media_is_encrypted(struct yk_slice media)
-{
-    struct yk_json json;
-
-    return yk_json_index_canonical(&json, media) && json.tokens[0].type == YK_JSON_OBJECT &&
-           yk_json_member(&json, 0, "tls_port") != 0 && yk_json_member(&json, 0, "port") == 0;
 }
 
 bool yk_media_group(struct yk_slice media, uint8_t group[4], uint16_t *port)

@@ -13,7 +13,5 @@ void yk_media_brief(char out[YK_MEDIA_TEXT_MAX], struct yk_slice media);
 bool yk_media_group(struct yk_slice media, uint8_t group[4], uint16_t *port);
 /* True for the media of a desk's keyboard and mouse (driver input). */
 bool yk_media_is_input(struct yk_slice media);
-/* True for the media of an encrypted USB/IP source. */
-bool yk_media_is_encrypted(struct yk_slice media);
 /* Writes the address that VLC opens. False unless the media are an unencrypted stream. */
 bool yk_media_url(char out[YK_MEDIA_TEXT_MAX], struct yk_slice media);

@@ -67,7 +67,7 @@ void yk_viewer_offer(struct yk_viewer *viewer, struct yk_record record,
         viewer->unshown += pause < FRAME_TIME_MAX ? pause : FRAME_TIME_MAX;
         viewer->frame_at = now;
     } else if (record.type == YK_RECORD_NEXT_HEADER) {
-        /* COMPATIBILITY: the page of 0.5.0 appends it to the video as if it were a frame. */
+        /* COMPATIBILITY: the record format of 0.9.0 has the last frame's time here. */
         record.value = backlog->newest_ms;
     }
     make_room(viewer, now);
