@@ -225,6 +225,10 @@ static void check(struct yk_history *history, const struct yk_peer *peer)
     } else {
         record->is_meanwhile = false;
     }
+    if (silence_of(history, yk_peers_find(history->peers, &peer->pairing.producer)) ==
+        YK_SILENCE_HIDDEN) {
+        recheck(history, peer); /* its source may prove to be offline */
+    }
     if (record->run == RUN_BROKEN && record->node.reported.picture.is_live) {
         record->run = RUN_GOING;
     }

@@ -527,6 +527,23 @@ START_TEST(this_hosts_nodes_are_told_throughout_a_gap)
 }
 END_TEST
 
+START_TEST(this_hosts_screen_learns_after_a_gap_that_its_source_has_died)
+{
+    start_on(1, HERE);
+    set_cable(false);
+    cam.role = YK_ROLE_NONE;
+    pass(7);
+    set(&tv, YK_STATE_PENDING, YK_FAULT_SOURCE_UNREACHABLE);
+    pass(6);
+    expect(LOST "tv Network fault: it does not hear cam [source-unreachable]\n");
+    set_cable(true);
+    pass(45);
+    expect(ENDED "cam meanwhile: Offline: not heard since the gap [offline]\n"
+                 "tv meanwhile: Source offline: cam is offline [source-offline]\n");
+    stop();
+}
+END_TEST
+
 START_TEST(without_an_address_this_hosts_nodes_are_not_blamed_either)
 {
     start_on(HERE, HERE);
@@ -692,6 +709,7 @@ int main(void)
                                   a_gap_ends_40_s_after_the_carrier_returns,
                                   a_flapping_link_postpones_no_report_for_ever,
                                   this_hosts_nodes_are_told_throughout_a_gap,
+                                  this_hosts_screen_learns_after_a_gap_that_its_source_has_died,
                                   without_an_address_this_hosts_nodes_are_not_blamed_either,
                                   a_fault_that_screens_show_does_not_end_in_a_gap,
                                   a_switch_whose_answer_a_gap_may_hide_has_not_failed,
