@@ -31,24 +31,32 @@ static bool is_code(struct yk_slice before, const char *number, size_t size)
            (size == 3 && (number[0] == '4' || number[0] == '5') && !is_word(before, "pid"));
 }
 
-/* Leaves out what differs at each attempt, such as times, pointers and addresses: words that have a
- * digit, or only the letters of hexadecimal numbers. */
+/* True for letters that at most three digits follow, as in "h264" or "video0". */
+static bool is_name(const char *word, size_t size)
+{
+    size_t letters = strcspn(word, DIGITS);
+
+    return letters >= size ||
+           (letters > 0 && size - letters <= 3 && letters + strspn(word + letters, DIGITS) == size);
+}
+
+/* Leaves out what differs at each attempt, such as times, pointers and addresses: hexadecimal
+ * numbers, and other words with a digit that are neither names nor codes. */
 static uint64_t fingerprint(const char *line)
 {
     struct yk_slice before = {NULL, 0};
     uint64_t hash = 0;
 
     for (size_t size = 0; *line != '\0'; line += size > 0 ? size : 1) {
-        bool has_digit = false, is_hex = true;
+        bool is_hex = true;
 
         for (size = 0; isalnum((uint8_t)line[size]) || (uint8_t)line[size] > 0x7f; size++) {
-            has_digit |= isdigit((uint8_t)line[size]) != 0;
             is_hex &= isxdigit((uint8_t)line[size]) != 0;
         }
         if (size == 0) {
             continue;
         }
-        if (!(has_digit || is_hex) || is_code(before, line, size)) {
+        if ((!is_hex && is_name(line, size)) || is_code(before, line, size)) {
             for (size_t i = 0; i < size; i++) {
                 hash = hash * 257 + (uint8_t)line[i];
             }

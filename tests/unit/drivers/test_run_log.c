@@ -42,6 +42,8 @@ START_TEST(what_differs_at_each_attempt_is_not_new)
         {"failed after 401 ms", "failed after 3 ms"},
         {"timed out after 500 milliseconds", "timed out after 502 milliseconds"},
         {"exited with status 1 after 0.1 s", "exited with status 1 after 12.0 s"},
+        {"2027-01-05T21:04:59Z failed after 12ms", "2027-01-05T22:05:00Z failed after 7ms"},
+        {"cannot read chunk20417.ts", "cannot read chunk20418.ts"},
         {"attempt 9, session xK3qZ", "attempt 10, session 7pLmn"},
     };
 
@@ -64,6 +66,8 @@ START_TEST(other_words_and_other_codes_are_new)
         {"{\"code\":7}", "{\"code\":8}"},
         {"[Errno 111]", "[Errno 113]"},
         {"exited with status 3 after 0.1 s", "exited with status 4 after 0.1 s"},
+        {"no decoder for h264", "no decoder for h265"},
+        {"cannot open /dev/video0", "cannot open /dev/video1"},
         {"нет сети", "нет звука"},
     };
 
