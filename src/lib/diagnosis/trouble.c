@@ -13,7 +13,8 @@
 #include "diagnosis/usb.h"
 
 /* Anybody may send frames with another key: nobody is to be led to hand him ours. */
-#define OTHER_KEY_REMEDY "if that host belongs to this site, install the site key on it"
+#define OTHER_KEY_REMEDY \
+    "if that host belongs to this site, install the site key on the host that has the old one"
 
 const char *yk_presence_name(const struct yk_peer *peer)
 {

@@ -24,7 +24,7 @@ const char *yk_presence_label(const struct yk_peer *peer);
 const char *yk_role_label(const struct yk_peer *peer);
 
 /* Writes why the frames of a node are refused. Gives `out`. */
-#define YK_REFUSED_TEXT_MAX 320
+#define YK_REFUSED_TEXT_MAX 352
 const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site *site,
                             const struct yk_refused *refused);
 /* The same with its parts, into an empty `trouble`. */
