@@ -143,7 +143,8 @@ def test_other_hosts_see_why_a_node_that_started_on_a_read_only_card_is_silent(l
     dec.host.run(["mount", "--bind", "-o", "ro", dec.state_dir, dec.state_dir])
     dec.start(wait=False)
     wait_verdict(enc, "dec", UNSAVED, live=False)
-    true("is offline: the host's disk is read-only" in exits(enc.yoke("why", "dec"), 1, "why").out, "the cause")
+    why = exits(enc.yoke("why", "dec"), 1, "why").out
+    true("is offline: the host's disk is read-only" in why, why)
     newcomer = case.decoder(lab, "newcomer")
     wait_verdict(newcomer, "dec", UNSAVED, live=False)
     node = listed(newcomer, "dec")
