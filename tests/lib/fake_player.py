@@ -16,15 +16,17 @@ class Player:
 
     def wait_play(self):
         self.agent, _ = self.listener.accept()
-        order = {}
+        order, self.unread = {}, {}
         while order.get("order") != "play":
             message, descriptors, _, _ = socket.recv_fds(self.agent, 4096, 1)
             order = json.loads(message)
+            self.unread[order["order"]] = order
         self.generation = order["generation"]
         self.stream = socket.socket(fileno=descriptors[0])
 
     def wait_order(self, name):
-        order = {}
+        """The next such order, or the last one before the order to play."""
+        order = self.unread.pop(name, {})
         while order.get("order") != name:
             order = json.loads(self.agent.recv(4096))
         return order
