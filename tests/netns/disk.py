@@ -50,6 +50,7 @@ def test_a_save_that_hangs_delays_its_pairing_and_nothing_else(lab):
     case.wait_both(enc, dec)
     case.pair(dec, "dec", "enc")
     dec.wait_hears("other")
+    enc.wait_hears("other")
     disk.hang()
     mark = observer.mark()
     asked = exits(enc.yoke("pair", "dec", "other", "--timeout", "1", "--json"), 69, "pair while the disk hangs").json()[-1]

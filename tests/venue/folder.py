@@ -159,6 +159,7 @@ def test_a_switch_and_a_setting_reach_a_folder_that_was_down(lab: Lab) -> None:
     other = case.encoder(lab, "far")
     folder.start()
     other.wait_hears("tv-3")
+    other.wait_hears("sky-2")
     assert folder.process is not None
     folder.process.kill()
     exits(other.yoke("pair", "tv-3", "sky-2", "--timeout", "1"), 69, "pair while it is down")
