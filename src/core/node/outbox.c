@@ -121,17 +121,9 @@ void yk_outbox_event(struct yk_outbox *outbox, enum yk_event event, const struct
 }
 
 void yk_outbox_event_raw(struct yk_outbox *outbox, enum yk_event event, struct yk_slice detail,
-                         const char *remark)
+                         struct yk_slice logged)
 {
-    struct yk_slice logged = {room(outbox), 0}, rest = detail;
-
-    if (remark[0] != '\0') { /* {"detail": remark} and the detail become one object */
-        logged = write_detail(outbox, NULL, NULL, yk_slice_of(remark));
-        room(outbox)[-1] = ',';
-        rest = (struct yk_slice){detail.data + 1, detail.size - 1};
-    }
-    logged.size += copy_into(outbox, rest).size;
-    send_event(outbox, event, detail, logged);
+    send_event(outbox, event, detail, copy_into(outbox, logged));
 }
 
 void yk_outbox_note(struct yk_outbox *outbox, enum yk_event note, const struct yk_id *node,

@@ -31,10 +31,10 @@ bool yk_outbox_send(struct yk_outbox *outbox, struct yk_frame *frame);
  * {"producer": id} if `producer` is not NULL. An empty `text` is left out. */
 void yk_outbox_event(struct yk_outbox *outbox, enum yk_event event, const struct yk_id *producer,
                      struct yk_slice text);
-/* Like yk_outbox_event, with a detail that the caller wrote: a canonical JSON object. Unless
- * `remark` is empty, the local log has it as "detail", before which no other key may sort. */
+/* Like yk_outbox_event, with a detail that the caller wrote: a canonical JSON object. The
+ * local log gets the object `logged` instead. */
 void yk_outbox_event_raw(struct yk_outbox *outbox, enum yk_event event, struct yk_slice detail,
-                         const char *remark);
+                         struct yk_slice logged);
 /* Adds a note to the local log only: {"node": id, "detail": text}. Either part may be absent. */
 void yk_outbox_note(struct yk_outbox *outbox, enum yk_event note, const struct yk_id *node,
                     struct yk_slice text);

@@ -113,7 +113,10 @@ static void report_drops(struct yk_node *node)
     memcpy(node->drops_reported, node->site.receiver.drops, sizeof node->drops_reported);
     node->drops_reported_at = node->outbox.now;
     node->drops_due = YK_TIME_NEVER;
-    yk_outbox_event_raw(&node->outbox, YK_EVENT_RX_DROP, (struct yk_slice){bytes, writer.size}, "");
+
+    struct yk_slice detail = {bytes, writer.size};
+
+    yk_outbox_event_raw(&node->outbox, YK_EVENT_RX_DROP, detail, detail);
 }
 
 /* Reports the drop counters soon after the first drop, then at most once per interval

@@ -5,6 +5,8 @@
 
 #include "core/wire/node_event.h"
 
+#define APPLIED_MAX (YK_FRAME_MAX / 2) /* bytes of the detail of pairing-applied */
+
 /* Sends an acknowledgment at once. If it is lost, the tool repeats its intent and gets another. */
 static void acknowledge(struct yk_node *node, const struct yk_version *version, bool applied,
                         enum yk_reason reason)
@@ -44,25 +46,36 @@ static void note_sender(struct yk_node *node, const struct yk_frame *frame, stru
     }
 }
 
-/* The sender may only have repeated another's request, so the event does not name it. */
-static void report_applied(struct yk_node *node, const struct yk_pairing *pairing)
+/* `sender` may be NULL. */
+static struct yk_slice write_applied(uint8_t bytes[APPLIED_MAX], const struct yk_pairing *pairing,
+                                     const struct yk_intent_sender *sender)
 {
-    const struct yk_intent_sender *sender = find_sender(node, &pairing->version);
-    char remark[YK_ID_MAX + 64] = "";
-    uint8_t bytes[YK_FRAME_MAX / 2];
     struct yk_json_writer writer;
 
+    yk_json_writer_init(&writer, bytes, APPLIED_MAX);
+    yk_json_open(&writer, '{');
     if (sender != NULL) {
         const uint8_t *ip = sender->from.ip;
+        char remark[YK_ID_MAX + 64];
 
         snprintf(remark, sizeof remark, "received from %s %s %u.%u.%u.%u", sender->origin.text,
                  sender->from.network == YK_OWN_NETWORK ? "at" : "through the relay", ip[0], ip[1],
                  ip[2], ip[3]);
+        yk_json_key(&writer, "detail");
+        yk_json_string(&writer, yk_slice_of(remark));
     }
-    yk_json_writer_init(&writer, bytes, sizeof bytes);
-    yk_pairing_write(&writer, pairing);
-    yk_outbox_event_raw(&node->outbox, YK_EVENT_PAIRING_APPLIED,
-                        (struct yk_slice){bytes, writer.size}, remark);
+    yk_pairing_write_members(&writer, pairing);
+    yk_json_close(&writer, '}');
+    return (struct yk_slice){bytes, writer.size};
+}
+
+/* The sender may only have repeated another's request, so only the local log names it. */
+static void report_applied(struct yk_node *node, const struct yk_pairing *pairing)
+{
+    uint8_t sent[APPLIED_MAX], logged[APPLIED_MAX];
+
+    yk_outbox_event_raw(&node->outbox, YK_EVENT_PAIRING_APPLIED, write_applied(sent, pairing, NULL),
+                        write_applied(logged, pairing, find_sender(node, &pairing->version)));
 }
 
 void yk_node_commit(struct yk_node *node, const struct yk_intent *intent)

@@ -31,15 +31,20 @@ static void write_version(struct yk_json_writer *writer, const struct yk_version
     yk_json_close(writer, ']');
 }
 
-void yk_pairing_write(struct yk_json_writer *writer, const struct yk_pairing *pairing)
+void yk_pairing_write_members(struct yk_json_writer *writer, const struct yk_pairing *pairing)
 {
-    yk_json_open(writer, '{');
     if (pairing->producer.size == 0) {
         write_null(writer, "producer");
     } else {
         write_id(writer, "producer", &pairing->producer);
     }
     write_version(writer, &pairing->version);
+}
+
+void yk_pairing_write(struct yk_json_writer *writer, const struct yk_pairing *pairing)
+{
+    yk_json_open(writer, '{');
+    yk_pairing_write_members(writer, pairing);
     yk_json_close(writer, '}');
 }
 

@@ -126,3 +126,5 @@ YK_MUST_USE size_t yk_frame_encode(const struct yk_frame *frame, const struct yk
 /* Writes a pairing as the object {"producer", "version"}, for announcements,
  * events and the state file. */
 void yk_pairing_write(struct yk_json_writer *writer, const struct yk_pairing *pairing);
+/* The same into an open object. */
+void yk_pairing_write_members(struct yk_json_writer *writer, const struct yk_pairing *pairing);

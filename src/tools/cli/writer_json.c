@@ -92,10 +92,7 @@ static void waiting(struct yk_json_writer *line, struct yk_pairing pairing)
         return;
     }
     yk_json_key(line, "waiting");
-    yk_json_open(line, '{');
-    yk_line_name(line, "producer", pairing.producer.text);
-    yk_line_version(line, &pairing.version);
-    yk_json_close(line, '}');
+    yk_pairing_write(line, &pairing);
 }
 
 static void node(FILE *out, const struct yk_roster *roster, const struct yk_peer *peer)
