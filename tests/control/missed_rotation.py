@@ -88,6 +88,18 @@ def test_an_idle_screen_that_missed_the_first_round_is_found_by_a_switch(lab):
     true("BROKEN  key" in said and ROTATION in said, said)
 
 
+def test_a_disk_that_cannot_save_explains_a_missing_answer_before_the_key(lab):
+    site = Site(lab)
+    screen = case.decoder(lab, "tv", more={"psk_file_next": site.new})
+    site.wait_history("tv", "online")
+    screen.host.run(["mount", "--bind", "-o", "ro", screen.state_dir, screen.state_dir])
+    done = exits(site.from_laptop("pair", "tv", "cam", "--timeout", "6"), 69, "pair")
+    site.wait_history("tv", "did not answer")
+    said = done.err + site.source.yoke("why", "tv").out
+    true("read-only" in said and ROTATION not in said, said)
+    equal(site.history(ROTATION), [], "the history's lines about the rotation")
+
+
 def test_a_rack_of_100_and_a_single_screen_that_missed_the_whole_rotation(lab):
     site, rack = Site(lab), Folder(lab.host("rack"))
     rack.key_file = agent.key_file(lab.agent_dir, name="rack.psk")

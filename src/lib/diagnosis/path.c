@@ -230,8 +230,7 @@ static bool check_key(struct yk_walk *walk)
     if (walk->checks->verdict.lacks_key) {
         return fail_on_key(walk, walk->producer->entry.id.text, walk->producer->key);
     }
-    if (has_missed_a_switch(walk) && yk_may_lack_key(walk->consumer, ours) &&
-        !yk_faults_has(walk->consumer->faults, YK_FAULT_STATE_NOT_SAVED)) {
+    if (has_missed_a_switch(walk) && yk_may_lack_key(walk->consumer, ours)) {
         return fail_on_key(walk, "this host", ours);
     }
     return yk_walk_ok(walk, "key", "signs with %s, %s", theirs,

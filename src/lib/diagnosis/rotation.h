@@ -9,8 +9,8 @@
 #define YK_ROTATION_REMEDY "finish the key rotation on every host"
 #define YK_ROTATION_TEXT_MAX (YK_ID_MAX + 128)
 
-/* True when the node is live, and signs with another key than `key`, a fingerprint. `node` may be
- * NULL. */
+/* True when the node is live, and signs with another key than `key`, a fingerprint. False if it
+ * cannot save, which explains a missing answer better. `node` may be NULL. */
 bool yk_may_lack_key(const struct yk_peer *node, const char *key);
 /* Writes why such a node does not hear `sender`, who signs with `key`. Returns `out`. */
 const char *yk_rotation_text(char out[YK_ROTATION_TEXT_MAX], const struct yk_peer *node,

@@ -499,6 +499,14 @@ bool yk_verdict_replaces_advice(const struct yk_node_verdict *verdict)
 }
 
 /* The codes stay, because programs may test for them. */
+const struct yk_fault_info *yk_fault_words(enum yk_fault fault, bool lacks_key)
+{
+    static const struct yk_fault_info rotation = {.label = "Missed key rotation",
+                                                  .detail = YK_ROTATION_CAUSE};
+
+    return lacks_key ? &rotation : yk_fault_info(fault);
+}
+
 const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdict)
 {
     static const struct yk_fault_info own = {
@@ -507,17 +515,13 @@ const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdi
     static const struct yk_fault_info inherited = {
         .label = "Source cannot be controlled",
         .detail = "the host that controls its source is offline, but it stays on its last channel"};
-    static const struct yk_fault_info rotation = {.label = "Missed key rotation",
-                                                  .detail = YK_ROTATION_CAUSE};
 
-    if (verdict->lacks_key) {
-        return &rotation;
-    }
     if (verdict->is_uncontrolled && yk_fault_info(verdict->fault)->offline != NULL) {
         return verdict->is_inherited ? &inherited : &own;
     }
-    return yk_fault_info(verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE
-                                                      : yk_verdict_cause(verdict));
+    return yk_fault_words(verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE
+                                                       : yk_verdict_cause(verdict),
+                          verdict->lacks_key);
 }
 
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict)

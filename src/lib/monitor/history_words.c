@@ -116,29 +116,31 @@ static void add_fallback(char *out, const struct yk_site *site,
 static void add_fault(char *out, const struct yk_site *site, const struct yk_history_entry *entry)
 {
     const struct yk_node_verdict *verdict = &entry->condition.verdict;
-    const char *code = yk_fault_info(verdict->fault)->code;
     struct yk_trouble trouble = {0};
-    char label[YK_LABEL_MAX];
+    char label[YK_LABEL_MAX], cause[YK_TROUBLE_MAX];
 
     if (verdict->fault == YK_FAULT_SOURCE_OFFLINE && !verdict->is_uncontrolled) {
         /* The screen's own text is about the consequence. */
-        ADD(out, "%s: %s is offline [%s]", yk_verdict_words(verdict)->label,
-            yk_label(label, &site->peers, &verdict->node), code);
-    } else if (yk_verdict_words(verdict) == yk_fault_info(YK_FAULT_SOURCE_UNREACHABLE)) {
+        snprintf(cause, sizeof cause, "%s is offline",
+                 yk_label(label, &site->peers, &verdict->node));
+    } else if (verdict->fault == YK_FAULT_SOURCE_UNREACHABLE && !verdict->lacks_key) {
         /* The screen's own text suspects a source that may be well. */
-        ADD(out, "%s: it does not hear %s [%s]", yk_verdict_words(verdict)->label,
-            yk_label(label, &site->peers, &entry->peer->pairing.producer), code);
-    } else if (yk_trouble_describe(&trouble, site, entry->peer, verdict, entry->now, true)) {
-        if (entry->is_meanwhile && trouble.is_silent) { /* its text would date the loss */
-            ADD(out, "%s: %s [%s]", yk_verdict_words(verdict)->label,
-                trouble.text[trouble.cause_at] != '\0' ? trouble.text + trouble.cause_at
-                                                       : "not heard since the gap",
-                code);
-        } else {
-            ADD(out, "%s: %.*s [%s]", yk_verdict_words(verdict)->label,
-                (int)(trouble.cause_at + yk_trouble_cause(&trouble).size), trouble.text, code);
-        }
+        snprintf(cause, sizeof cause, "it does not hear %s",
+                 yk_label(label, &site->peers, &entry->peer->pairing.producer));
+    } else if (!yk_trouble_describe(&trouble, site, entry->peer, verdict, entry->now, true)) {
+        add_fallback(out, site, entry);
+        return;
+    } else if (entry->is_meanwhile && trouble.is_silent) { /* its text would date the loss */
+        const char *undated = trouble.text + trouble.cause_at;
+
+        snprintf(cause, sizeof cause, "%s",
+                 undated[0] != '\0' ? undated : "not heard since the gap");
+    } else {
+        snprintf(cause, sizeof cause, "%.*s",
+                 (int)(trouble.cause_at + yk_trouble_cause(&trouble).size), trouble.text);
     }
+    ADD(out, "%s: %s [%s]", yk_verdict_words(verdict)->label, cause,
+        yk_fault_info(verdict->fault)->code);
     add_fallback(out, site, entry);
 }
 
