@@ -133,11 +133,6 @@ static void warn(const char *line)
     yk_log(YK_LOG_WARNING, "%s", line);
 }
 
-static const char *name_of(const struct yk_key *key, const char *otherwise)
-{
-    return key->set ? key->fingerprint : otherwise;
-}
-
 bool yk_reload_keys(const struct yk_config *config, struct yk_auth *auth, struct yk_refusal *why)
 {
     struct yk_auth fresh;
@@ -158,8 +153,7 @@ bool yk_reload_keys(const struct yk_config *config, struct yk_auth *auth, struct
 
 void yk_reload_log_done(const struct yk_auth *auth)
 {
-    yk_log(YK_LOG_INFO, "configuration reloaded: key %s, second key %s%s",
-           name_of(&auth->key, "OPEN"), name_of(&auth->next, "none"),
+    yk_log(YK_LOG_INFO, "configuration reloaded: %s%s", yk_key_text(auth),
            auth->key.set ? "" : "; anyone on this network can switch screens");
 }
 

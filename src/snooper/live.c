@@ -8,6 +8,8 @@
 #include <uv.h>
 
 #include "base/handle.h"
+#include "command/print.h"
+#include "config/key.h"
 #include "net/group.h"
 #include "service/log.h"
 #include "service/wall.h"
@@ -303,6 +305,10 @@ static bool run(struct live *live, struct yk_refusal *why)
         return false;
     }
     snoop->started = true;
+    if (snoop->access.auth.next
+            .set) { /* it answers no request, so this is a rotation's only proof */
+        yk_print_error("listening with %s", yk_key_text(&snoop->access.auth));
+    }
 
     struct yk_timestamp start = yk_live_now();
 

@@ -118,6 +118,16 @@ static bool read_if_given(const char *path, uint8_t key[YK_KEY_MAX], size_t *siz
     return true;
 }
 
+const char *yk_key_text(const struct yk_auth *auth)
+{
+    static char text[sizeof "key , second key " + 2 * YK_FINGERPRINT_SIZE];
+
+    snprintf(text, sizeof text, "key %s, second key %s",
+             auth->key.set ? auth->key.fingerprint : "OPEN",
+             auth->next.set ? auth->next.fingerprint : "none");
+    return text;
+}
+
 void yk_key_guard(const struct yk_auth *auth, void (*warn)(const char *line))
 {
     static bool is_warned;

@@ -19,6 +19,9 @@ bool yk_key_read(const char *path, uint8_t key[YK_KEY_MAX], size_t *size, char *
 bool yk_key_load(struct yk_auth *auth, const char *psk_file, const char *psk_file_next,
                  void (*warn)(const char *line), struct yk_refusal *why);
 
+/* "key 1a2b3c4d, second key none", for a log. Valid until the next call. */
+const char *yk_key_text(const struct yk_auth *auth);
+
 /* Protects memory into which a loaded `auth` will be copied. */
 void yk_key_guard(const struct yk_auth *auth, void (*warn)(const char *line));
 

@@ -10,6 +10,7 @@
 #include "base/time_zone.h"
 #include "base/work.h"
 #include "base/zone_file.h"
+#include "config/key.h"
 #include "config/site_file.h"
 #include "control/boxes/browser.h"
 #include "control/boxes/worker.h"
@@ -547,8 +548,8 @@ bool yk_control_run(const struct yk_control_config *config, struct yk_auth *auth
     yk_panels_add(&service.surfaces, service.core, &config->line, &yk_dialect_line);
     yk_surfaces_start(&service.surfaces);
     yk_notify_ready(&service.notify);
-    yk_log(YK_LOG_INFO, "control server has started: key %s, database %s",
-           auth->key.set ? auth->key.fingerprint : "none", config->database);
+    yk_log(YK_LOG_INFO, "control server has started: %s, database %s", yk_key_text(auth),
+           config->database);
     uv_run(&service.loop, UV_RUN_DEFAULT);
     close_all(&service);
     return true;

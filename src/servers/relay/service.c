@@ -3,6 +3,7 @@
 
 #include "base/clock.h"
 #include "base/handle.h"
+#include "config/key.h"
 #include "relay/describer.h"
 #include "relay/outlets.h"
 #include "relay/relay.h"
@@ -170,12 +171,6 @@ static void on_review(uv_timer_t *timer)
     yk_log_flush(now);
 }
 
-static void log_keys(const char *event, const struct yk_auth *auth)
-{
-    yk_log(YK_LOG_INFO, "%s: key %s, second key %s", event, auth->key.fingerprint,
-           auth->next.set ? auth->next.fingerprint : "none");
-}
-
 static void on_signal(uv_signal_t *handle, int number)
 {
     struct service *service = handle->data;
@@ -187,7 +182,7 @@ static void on_signal(uv_signal_t *handle, int number)
     }
     yk_notify_reloading(&service->notify, yk_now());
     if (yk_relay_reload(&service->relay, service->path, &why)) {
-        log_keys("configuration reloaded", service->relay.auth);
+        yk_log(YK_LOG_INFO, "configuration reloaded: %s", yk_key_text(service->relay.auth));
     } else {
         yk_log(YK_LOG_ERROR, "reload: %s; nothing was changed", why.text);
     }
@@ -208,7 +203,7 @@ static void run(struct service *service)
     uv_timer_start(&service->review, on_review, 0, REVIEW_MS);
     yk_notify_open(&service->notify, loop);
     yk_notify_ready(&service->notify);
-    log_keys("relay has started", service->relay.auth);
+    yk_log(YK_LOG_INFO, "relay has started: %s", yk_key_text(service->relay.auth));
     uv_run(loop, UV_RUN_DEFAULT);
     yk_notify_stopping(&service->notify);
     yk_notify_close(&service->notify);
