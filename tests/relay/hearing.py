@@ -135,3 +135,22 @@ def test_a_second_relay_with_another_name_causes_no_lasting_refusal(lab):
     )
     wait_hears(control, "tv", "stage", ["centre"], None)
     equal(control.switch(["tv"], "stage"), {"tv": "saved"}, "the switch")
+
+
+def test_a_node_behind_a_relay_is_checked_only_if_the_request_reaches_it(lab):
+    campus = Campus(lab, ("centre", "hall-1"))
+    Relay(campus["centre"]).start()
+    relay = Relay(campus["hall-1"]).start()
+    lobby = case.decoder(lab, "lobby", campus["centre"].host("lobby"))
+    source = case.encoder(lab, "sat", campus["hall-1"].host("sat"), media=ROUTED_MEDIA)
+    lobby.wait_hears("sat")
+
+    def step():
+        return next(
+            line for line in exits(lobby.yoke("why", "sat", "--json"), 0, "why").json() if line["link"] == "hears"
+        )
+
+    wait_for("the answer", lambda: step()["verdict"] == "ok", explain=step)
+    source.host.ignore(relay.host.address)
+    wait_for("no answer", lambda: "relays may not pass" in step()["text"], explain=step)
+    equal(step()["verdict"], "unchecked", "the verdict")

@@ -36,6 +36,14 @@ def distribute_new_key(server, *others):
     return fingerprint
 
 
+def check_first_round(server, hall, fingerprint):
+    ask, read_logs = manual.blocks(PAGE, "Check round 1")
+    wait_for("all nodes accept the key", lambda: " 0 missed, 0 unchecked" in server.type(ask).out)
+    for box, units in ((server, {"yoke-control", "yoke-relay", "yoke-snoop"}), (hall, {"yoke-relay"})):
+        wanted = {f"{unit}: second key {fingerprint}" for unit in units}
+        wait_for(f"{wanted}", lambda box=box, wanted=wanted: set(box.follow(read_logs).splitlines()) == wanted)
+
+
 def rotate(server, screen, hall):
     *_, prepare_control, accept = manual.blocks(PAGE, "1. Accept the new key")
     rounds = [
@@ -51,6 +59,8 @@ def rotate(server, screen, hall):
         for box in (server, screen):
             box.follow(script)
             check_switching(server, screen)
+        if script == accept:
+            check_first_round(server, hall, fingerprint)
     wait_all_sign_with(server, fingerprint)
     equal(screen.run("cat /etc/yoke/site.json"), site, "site.json after the rotation")
 

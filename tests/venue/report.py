@@ -149,6 +149,7 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
     ):
         true(fact in text, f"{fact!r} is missing: {text}")
     equal(projector.commands, [], "commands to the projector")
+    true("hears this host" not in text, "the report has sent a request to a node")
 
 
 def test_tools_that_hang_flood_crash_or_are_missing_are_named(lab: Lab) -> None:

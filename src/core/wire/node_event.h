@@ -4,6 +4,9 @@
 
 #include "core/wire/frame.h"
 
+/* Between two `announce` events for one node, which may take 250 ms to answer. */
+#define YK_ASK_APART (300 * YK_MS)
+
 /* Writes the detail and returns it. `ann` is only for `cannot-save`; it has no media, texts
  * or settings, so that the event always fits a frame. */
 struct yk_slice yk_node_event_write(const struct yk_id *node, const struct yk_ann *ann,

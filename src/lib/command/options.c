@@ -207,7 +207,7 @@ static bool check_whole(const struct yk_options *options, const struct yk_verb *
                         struct yk_refusal *why)
 {
     const struct yk_option *open = options->open;
-    size_t needed = verb->needs_none ? 0 : words_of(verb);
+    size_t needed = verb->needs_none || options->next_key ? 0 : words_of(verb);
     size_t missing = needed > options->word_count ? needed - options->word_count : 0;
 
     if (open != NULL && open->value_name[0] != '[') {
@@ -228,6 +228,9 @@ static bool check_whole(const struct yk_options *options, const struct yk_verb *
     }
     if (options->low_delay && options->no_low_delay) {
         return refuse_both("--low-delay", "--no-low-delay", why);
+    }
+    if (options->next_key && (options->no_send || options->word_count > 0)) {
+        return refuse_both("--next-key", options->no_send ? "--no-send" : "a node's name", why);
     }
     if (missing > 0) {
         return yk_refuse(

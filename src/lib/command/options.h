@@ -49,7 +49,8 @@ enum yk_takes {
     YK_TAKES_BOX = 1 << 25,
     YK_TAKES_ADOPT = 1 << 26,
     YK_TAKES_CHANGE = 1 << 27,
-    YK_TAKES_RESULT = 1 << 28,                     /* --json of add, change and remove */
+    YK_TAKES_WHY = 1 << 28,
+    YK_TAKES_RESULT = 1 << 29,                     /* --json of add, change and remove */
     YK_TAKES_NODE = YK_TAKES_ADD | YK_TAKES_CHANGE /* for the options that both have */
 };
 
@@ -159,6 +160,8 @@ struct yk_options {
     bool commission;
     bool device;
     enum yk_log_level log_level; /* 0: as the configuration sets it */
+
+    bool next_key, no_send; /* why */
 
     uint32_t identify_seconds; /* identify: how long the names are shown */
 

@@ -564,6 +564,41 @@ static void note_waiting(struct yk_walk *walk)
     }
 }
 
+/* The checks of a node that is online. */
+static bool check_node(struct yk_walk *walk, const struct yk_condition *condition)
+{
+    if (walk->checks->is_of_source) {
+        return check_own_health(walk) && check_media(walk) && check_screens(walk);
+    }
+    return check_tv(walk) && check_notes(walk, condition) && yk_walk_wall(walk) &&
+           check_version(walk) && check_device(walk) && check_paired(walk) &&
+           check_producer(walk) && yk_walk_reach(walk) && check_source(walk) && check_media(walk) &&
+           ((yk_usb_is_empty(walk->producer) && walk->checks->verdict.fault == YK_FAULT_NONE) ||
+            yk_walk_playback(walk));
+}
+
+/* A node that does not hear this host may well hear all others. So if it has a fault, the check
+ * that explains that fault remains the result. */
+static bool check_hearing_and_node(struct yk_walk *walk, const struct yk_condition *condition)
+{
+    const struct yk_check *hearing = walk->facts->hearing;
+    struct yk_path_checks *checks = walk->checks;
+
+    if (hearing != NULL) {
+        checks->checks[checks->count++] = *hearing;
+    }
+
+    const size_t count = checks->count;
+    const bool has_passed = check_node(walk, condition);
+
+    if (hearing != NULL && hearing->verdict == YK_CHECK_BROKEN &&
+        (has_passed || checks->verdict.fault == YK_FAULT_NONE)) {
+        checks->count = count;
+        return false;
+    }
+    return has_passed;
+}
+
 bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *facts)
 {
     const struct yk_peers *peers = &facts->site->peers;
@@ -595,22 +630,10 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
     if ((facts->is_here && !check_host(&walk, is_own_fault)) ||
         !check_received(&walk, consumer, &facts->consumer, "heard") || !check_key(&walk) ||
         !check_one_sender(&walk, consumer) || !yk_walk_relayed_clock(&walk) ||
-        !check_clock(&walk)) {
+        !check_clock(&walk) || !check_hearing_and_node(&walk, &condition)) {
         return yk_walk_desk_after_failure(&walk);
     }
-    if (checks->is_of_source) {
-        return check_own_health(&walk) && check_media(&walk) && check_screens(&walk) &&
-               yk_walk_desk(&walk);
-    }
-
-    bool has_passed = check_tv(&walk) && check_notes(&walk, &condition) && yk_walk_wall(&walk) &&
-                      check_version(&walk) && check_device(&walk) && check_paired(&walk) &&
-                      check_producer(&walk) && yk_walk_reach(&walk) && check_source(&walk) &&
-                      check_media(&walk) &&
-                      ((yk_usb_is_empty(walk.producer) && checks->verdict.fault == YK_FAULT_NONE) ||
-                       yk_walk_playback(&walk));
-
-    return has_passed ? yk_walk_desk(&walk) : yk_walk_desk_after_failure(&walk);
+    return yk_walk_desk(&walk);
 }
 
 void yk_path_notice(char out[YK_NOTICE_MAX], const struct yk_path_checks *checks,

@@ -6,11 +6,11 @@
 #include "diagnosis/notes.h"
 #include "diagnosis/trouble.h"
 
-#define YK_PATH_CHECKS_MAX (25 + 2 * YK_NOTES_MAX) /* the notes of a screen and of its source */
+#define YK_PATH_CHECKS_MAX (26 + 2 * YK_NOTES_MAX) /* the notes of a screen and of its source */
 #define YK_CHECK_NEXT_MAX 512                      /* bytes of a command to run next */
 enum yk_verdict {
     YK_CHECK_OK = 1,
-    YK_CHECK_BROKEN,   /* the check failed; it is the last one, except for a desk's keyboard */
+    YK_CHECK_BROKEN,   /* the check failed; only "hears" and a desk's keyboard need not be last */
     YK_CHECK_UNCHECKED /* the answer cannot be found on this host, or is a warning */
 };
 
@@ -37,6 +37,7 @@ struct yk_path_facts {
     struct yk_version newest;       /* the highest version known for the consumer */
     struct yk_pairing waiting;      /* see yk_observer_waiting */
     const struct yk_findings *host; /* findings about this host */
+    const struct yk_check *hearing; /* whether the node hears this host; NULL: it was not asked */
     const char *key;                /* fingerprint of the site's key; "" in open mode */
     const char *network;            /* the network that is used, for messages */
     const char *options;            /* options that a yoke command needs here, each after a blank */

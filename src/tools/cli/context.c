@@ -1,5 +1,6 @@
 #include "cli/context.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
@@ -7,6 +8,7 @@
 #include <string.h>
 
 #include "base/build.h"
+#include "base/interface.h"
 #include "command/print.h"
 
 #define FAILED_PAUSE (100 * YK_MS) /* wait after a read that failed */
@@ -151,6 +153,27 @@ size_t yk_context_listen(struct yk_context *context, yk_time until, void *owner,
     } while (total == batches * YK_SOCKET_BATCH && batches < YK_SOCKET_BACKLOG &&
              yk_now() >= until);
     return total;
+}
+
+void yk_context_listen_until(struct yk_context *context, yk_time until)
+{
+    while (yk_now() < until) {
+        yk_context_listen(context, until, NULL, NULL);
+    }
+    yk_peers_expire_all(&context->observer->site.peers, yk_now());
+}
+
+bool yk_is_on_this_host(const struct yk_peer *peer)
+{
+    char address[INET_ADDRSTRLEN];
+    struct in_addr same;
+    struct yk_refusal why;
+    int ifindex;
+
+    return peer != NULL && peer->source.address.ip[0] != 0 &&
+           yk_peer_place(peer).network == YK_OWN_NETWORK &&
+           inet_ntop(AF_INET, peer->source.address.ip, address, sizeof address) != NULL &&
+           yk_interface_find(address, &ifindex, &same, &why);
 }
 
 const char *yk_context_network(const struct yk_context *context)

@@ -44,6 +44,12 @@ void yk_context_found_site(struct yk_context *context);
  * any kind came; the last are in `socket.batch`. After `until`, it reads all that are waiting. */
 size_t yk_context_listen(struct yk_context *context, yk_time until, void *owner,
                          void (*on_frame)(void *owner, const struct yk_frame *frame, yk_time now));
+/* Listens for all of that time, and then marks the nodes that have timed out. */
+void yk_context_listen_until(struct yk_context *context, yk_time until);
+
+/* Decided by the node's address, as its agent may be stopped or too busy to answer. `peer` may be
+ * NULL. */
+bool yk_is_on_this_host(const struct yk_peer *peer);
 
 /* Returns a text like "239.121.111.107:9753 on eth0". It is valid until the next call. */
 const char *yk_context_network(const struct yk_context *context);

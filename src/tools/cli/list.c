@@ -32,16 +32,10 @@ static yk_time listening_time(const struct yk_options *options, struct yk_contex
 
 static bool listen_for(struct yk_context *context, yk_time duration, struct yk_refusal *why)
 {
-    yk_time until;
-
     if (!yk_context_join(context, why)) {
         return false;
     }
-    until = context->joined + duration;
-    while (yk_now() < until) {
-        yk_context_listen(context, until, NULL, NULL);
-    }
-    yk_peers_expire_all(&context->observer->site.peers, yk_now());
+    yk_context_listen_until(context, context->joined + duration);
     return true;
 }
 

@@ -10,7 +10,7 @@
 
 #define RANDOM_BYTES 8 /* in an id that we make: 16 hex digits */
 #define ASK_TIMES 3
-#define ASK_APART (300 * YK_MS) /* a node may take 250 ms to answer */
+#define HEARINGS_AT_ONCE 64 /* their frames are about as many as a large site's own */
 
 bool yk_make_id(struct yk_id *id, const char *prefix, struct yk_refusal *why)
 {
@@ -71,16 +71,22 @@ void yk_transmitter_send_settings(struct yk_transmitter *transmitter, const stru
     } while (yk_settings_written(&rest) != 0);
 }
 
-static void ask_node(struct yk_transmitter *transmitter, const char *word)
+void yk_transmitter_send_request(struct yk_transmitter *transmitter, const struct yk_id *node)
 {
     struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_ANNOUNCE};
     uint8_t detail[YK_FRAME_MAX];
+
+    frame.as.evt.detail = yk_node_event_write(node, NULL, detail);
+    yk_transmitter_send(transmitter, &frame);
+}
+
+static void ask_node(struct yk_transmitter *transmitter, const char *word)
+{
     struct yk_id id;
 
     if (yk_id_parse(&id, yk_slice_of(word)) &&
         !yk_peers_is_live(&transmitter->context->observer->site.peers, &id)) {
-        frame.as.evt.detail = yk_node_event_write(&id, NULL, detail);
-        yk_transmitter_send(transmitter, &frame);
+        yk_transmitter_send_request(transmitter, &id);
     }
 }
 
@@ -95,7 +101,60 @@ yk_time yk_transmitter_ask(struct yk_transmitter *transmitter, const char *const
             ask_node(transmitter, words[i]);
         }
         transmitter->asked++;
-        transmitter->ask_at = yk_now() + ASK_APART;
+        transmitter->ask_at = yk_now() + YK_ASK_APART;
     }
     return yk_earlier(transmitter->ask_at, until);
+}
+
+struct hearings {
+    struct yk_hearing *list;
+    size_t begun;
+};
+
+static void on_frame(void *owner, const struct yk_frame *frame, yk_time now)
+{
+    const struct hearings *hearings = owner;
+
+    for (size_t i = 0; i < hearings->begun; i++) {
+        yk_hearing_receive(&hearings->list[i], frame, now);
+    }
+}
+
+/* Sends the request if it is due. True while the hearing has no result. */
+static bool carry_on(struct yk_transmitter *transmitter, struct yk_hearing *hearing)
+{
+    if (yk_hearing_ask(hearing, yk_now())) {
+        yk_transmitter_send_request(transmitter, &hearing->node);
+        if (transmitter->error != 0) {
+            hearing->result = YK_HEARS_NOT_SENT;
+            hearing->send_error = transmitter->error;
+        }
+    }
+    return hearing->result == YK_HEARS_ASKING;
+}
+
+void yk_transmitter_hold_hearings(struct yk_transmitter *transmitter, struct yk_hearing *list,
+                                  size_t count)
+{
+    const struct yk_peers *peers = &transmitter->context->observer->site.peers;
+    struct hearings hearings = {.list = list};
+
+    for (;;) {
+        yk_time due = YK_TIME_NEVER;
+        size_t open = 0;
+
+        for (size_t i = 0; i < count && open < HEARINGS_AT_ONCE; i++) {
+            if (i == hearings.begun) {
+                yk_hearing_begin(&list[hearings.begun++], peers, yk_now());
+            }
+            if (carry_on(transmitter, &list[i])) {
+                due = yk_earlier(due, list[i].due);
+                open++;
+            }
+        }
+        if (open == 0) {
+            return;
+        }
+        yk_context_listen(transmitter->context, due, &hearings, on_frame);
+    }
 }

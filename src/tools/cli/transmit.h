@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/context.h"
+#include "diagnosis/hearing.h"
 
 struct yk_transmitter {
     struct yk_context *context;
@@ -23,8 +24,13 @@ void yk_transmitter_send(struct yk_transmitter *transmitter, struct yk_frame *fr
 /* Sends a `set` event with the keys that have a stamp. */
 void yk_transmitter_send_settings(struct yk_transmitter *transmitter, const struct yk_id *node,
                                   const struct yk_settings *settings);
+/* Sends one `announce` event. */
+void yk_transmitter_send_request(struct yk_transmitter *transmitter, const struct yk_id *node);
 /* Asks each node whose ID is among `words`, and which may only not be heard yet, to announce itself
  * (docs/protocol.md#announce). To be called while waiting for them. Returns when to call it again,
  * or `until` if that is earlier. */
 yk_time yk_transmitter_ask(struct yk_transmitter *transmitter, const char *const *words,
                            size_t count, yk_time until);
+/* Asks the nodes until each hearing has a result. The caller sets only their `node`. */
+void yk_transmitter_hold_hearings(struct yk_transmitter *transmitter, struct yk_hearing *list,
+                                  size_t count);

@@ -1,25 +1,31 @@
 /* why: checks each step from a pairing to its picture and shows where it fails. */
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/interface.h"
 #include "cli/arrival.h"
 #include "cli/context.h"
 #include "cli/explain.h"
 #include "cli/local.h"
 #include "cli/names.h"
+#include "cli/next_key.h"
+#include "cli/transmit.h"
 #include "cli/writer.h"
 #include "command/access.h"
 #include "command/print.h"
 #include "command/verbs.h"
+#include "core/wire/node_event.h"
 #include "diagnosis/path.h"
+
+#define REQUESTS 5 /* to a node that is not heard */
 
 /* The state of one run; `facts` points into it. */
 struct run {
     bool is_exact; /* the word is exactly the id or name of a known node */
+    bool may_send;
     struct yk_context *context;
+    struct yk_transmitter transmitter;
+    struct yk_check hearing;
     struct yk_local local;
     struct yk_path_facts facts;
     uid_t player; /* the user as whom the consumer's player runs; YK_ANY_USER: unknown */
@@ -73,8 +79,41 @@ static bool settle(struct run *run, const char *word)
            yk_id_parse(&run->facts.consumer, yk_slice_of(word));
 }
 
+/* True while the step "hears" is still to be done, and can be. */
+static bool is_hearing_due(const struct run *run)
+{
+    return run->may_send && run->facts.hearing == NULL &&
+           yk_peers_is_live(&run->facts.site->peers, &run->facts.consumer);
+}
+
+static void hold_hearing(struct run *run)
+{
+    struct yk_hearing hearing = {.node = run->facts.consumer};
+
+    yk_transmitter_hold_hearings(&run->transmitter, &hearing, 1);
+    run->hearing = yk_hearing_check(&hearing, run->facts.key);
+    run->facts.hearing = &run->hearing;
+}
+
+/* Without a local agent, a node would count as offline if its one announcement was lost. If no
+ * frame could be verified, a request would only be dropped, and put an error in the node's status. */
+static void ask_if_unheard(struct run *run, struct yk_id node)
+{
+    const struct yk_site *site = run->facts.site;
+
+    if (!run->may_send || run->context->is_complete || node.size == 0 ||
+        (run->context->accepted == 0 && site->receiver.drops[YK_DROP_AUTH] > 0)) {
+        return;
+    }
+    for (int i = 0; i < REQUESTS && !yk_peers_is_live(&site->peers, &node); i++) {
+        yk_transmitter_send_request(&run->transmitter, &node);
+        yk_context_listen_until(run->context, yk_now() + YK_ASK_APART);
+    }
+}
+
 static bool listen_for(struct run *run, const char *word, struct yk_refusal *why)
 {
+    const struct yk_peer *consumer;
     yk_time until;
 
     if (!yk_context_join(run->context, why)) {
@@ -83,30 +122,27 @@ static bool listen_for(struct run *run, const char *word, struct yk_refusal *why
     until = run->context->joined + YK_LISTEN_TIME;
     settle(run, word);
     while (yk_now() < until && !knows_enough(run)) {
-        yk_context_listen(run->context, until, NULL, NULL);
+        if (run->is_exact && is_hearing_due(run)) {
+            hold_hearing(run);
+        } else {
+            yk_context_listen(run->context, until, NULL, NULL);
+        }
         if (!run->is_exact) {
             settle(run, word);
         }
     }
+    ask_if_unheard(run, run->facts.consumer);
+    if (!run->is_exact) {
+        settle(run, word);
+    }
+    if (is_hearing_due(run)) {
+        hold_hearing(run);
+    }
     yk_peers_expire_all(&run->context->observer->site.peers, yk_now());
+    if ((consumer = yk_peers_find(&run->facts.site->peers, &run->facts.consumer)) != NULL) {
+        ask_if_unheard(run, consumer->pairing.producer);
+    }
     return true;
-}
-
-/* True when the consumer runs on this host. Decided by its address, as its agent may be stopped
- * or too busy to answer. */
-static bool is_on_this_host(const struct run *run)
-{
-    const struct yk_peer *consumer =
-        yk_peers_find(&run->context->observer->site.peers, &run->facts.consumer);
-    char address[INET_ADDRSTRLEN];
-    struct in_addr same;
-    struct yk_refusal why;
-    int ifindex;
-
-    return consumer != NULL && consumer->source.address.ip[0] != 0 &&
-           yk_peer_place(consumer).network == YK_OWN_NETWORK &&
-           inet_ntop(AF_INET, consumer->source.address.ip, address, sizeof address) != NULL &&
-           yk_interface_find(address, &ifindex, &same, &why);
 }
 
 /* Adds the problems of this host that its agents report, those of the consumer's own agent
@@ -117,7 +153,9 @@ static void add_local_findings(struct run *run)
 
     /* also those of an agent that hangs and is not in the list */
     yk_local_findings_of(&run->local, &run->facts.consumer, &run->findings);
-    run->facts.is_here = run->findings.count > 0 || is_on_this_host(run);
+    run->facts.is_here =
+        run->findings.count > 0 ||
+        yk_is_on_this_host(yk_peers_find(&run->facts.site->peers, &run->facts.consumer));
     run->player = YK_ANY_USER;
     for (unsigned i = 0; i < run->local.agents; i++) {
         if (yk_id_equal(&run->local.list[i].id, &run->facts.consumer)) {
@@ -259,7 +297,7 @@ static int run_why(const struct yk_options *options)
         yk_print_error("out of memory");
         return YK_EXIT_INTERNAL;
     }
-    if (!yk_names_check(options->words[0], &why) ||
+    if ((!options->next_key && !yk_names_check(options->words[0], &why)) ||
         (run->context = yk_context_open(options, &why)) == NULL) {
         yk_print_error("%s", why.text);
         free(run);
@@ -272,7 +310,15 @@ static int run_why(const struct yk_options *options)
                                         .options = yk_access_options(options),
                                         .retry_ms = -1,
                                         .arrival = YK_ARRIVAL_ELSEWHERE};
-    status = walk(run, options, &why);
+    run->may_send = !options->no_send;
+    if (!yk_transmitter_init(&run->transmitter, run->context, &why)) {
+        yk_print_error("%s", why.text);
+        status = (int)why.exit;
+    } else if (options->next_key) {
+        status = yk_next_key_check(&run->transmitter, &run->local, options->json);
+    } else {
+        status = walk(run, options, &why);
+    }
     yk_context_close(run->context);
     free(run);
     return status;
@@ -282,7 +328,7 @@ const struct yk_verb yk_verb_why = {
     .name = "why",
     .words = "SCREEN",
     .word_values = {YK_VALUE_CONSUMER},
-    .takes = YK_TAKES_SITE | YK_TAKES_JSON,
+    .takes = YK_TAKES_SITE | YK_TAKES_JSON | YK_TAKES_WHY,
     .summary = "diagnose a screen that has no picture",
     .about = "Checks each step from the pairing to the picture: the screen's connection, key\n"
              "and clock; the saved pairing; the source's state, kind and media; the driver;\n"
@@ -295,12 +341,19 @@ const struct yk_verb yk_verb_why = {
              "computer has the keyboard.\n"
              "\n"
              "Checks that cannot run on this host are marked \"?\". Run the command on the\n"
-             "screen's host for the most complete result. It queries local agents, listens for\n"
-             "up to 2.6 s and sends nothing to the network.\n",
+             "screen's host for the most complete result. It queries local agents and listens\n"
+             "for up to 2.6 s.\n"
+             "\n"
+             "It also transmits: the step \"hears\" asks the node to announce itself, to prove\n"
+             "that the node hears this host. That changes nothing. It takes 1 s, up to 6 s if\n"
+             "frames are lost, and up to 11 s if the node never answers.\n"
+             "\n"
+             "--next-key does only that step, for all nodes, and signs with psk_file_next. It\n"
+             "verifies round 1 of a key rotation; see docs/operate/key-rotation.md.\n",
     .exit_statuses = "  0   no check failed\n"
                      "  1   a check failed\n"
                      "  64  invalid command line, or no node or several have this name\n"
-                     "  69  no nodes were found\n"
+                     "  69  no nodes were found, or --next-key could check none\n"
                      "  70  internal error, or cannot write to standard output\n"
                      "  77  a configuration or key file has unsafe permissions or ownership\n"
                      "  78  configuration, key or network error\n",

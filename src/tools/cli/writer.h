@@ -30,6 +30,7 @@ struct yk_part {
 struct yk_writer {
     void (*result)(FILE *out, const struct yk_request *operation);
     void (*roster)(FILE *out, const struct yk_roster *roster);
+    void (*check)(FILE *out, const struct yk_id *node, const struct yk_check *check);
     /* `problems` tells which other screens have the same cause. */
     void (*checks)(FILE *out, const struct yk_id *consumer, const struct yk_path_checks *checks,
                    const struct yk_problems *problems);

@@ -132,6 +132,20 @@ static void roster(FILE *out, const struct yk_roster *roster)
 }
 
 /* Writes a line for each check and a last one with the result. */
+static void check(FILE *out, const struct yk_id *node, const struct yk_check *check)
+{
+    uint8_t bytes[YK_LINE_MAX];
+    struct yk_json_writer line;
+
+    yk_line_open(&line, bytes, sizeof bytes, "link");
+    yk_line_name(&line, "consumer", node->text);
+    yk_line_name(&line, "link", check->name);
+    yk_line_name(&line, "verdict", yk_verdict_name(check->verdict));
+    yk_line_name(&line, "text", check->text);
+    yk_line_name(&line, "next", check->next);
+    yk_line_close(&line, out);
+}
+
 static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path_checks *checks,
                    const struct yk_problems *problems)
 {
@@ -141,13 +155,7 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
     struct yk_json_writer line;
 
     for (size_t i = 0; i < checks->count; i++) {
-        yk_line_open(&line, bytes, sizeof bytes, "link");
-        yk_line_name(&line, "consumer", consumer->text);
-        yk_line_name(&line, "link", checks->checks[i].name);
-        yk_line_name(&line, "verdict", yk_verdict_name(checks->checks[i].verdict));
-        yk_line_name(&line, "text", checks->checks[i].text);
-        yk_line_name(&line, "next", checks->checks[i].next);
-        yk_line_close(&line, out);
+        check(out, consumer, &checks->checks[i]);
     }
     yk_line_open(&line, bytes, sizeof bytes, "why");
     yk_line_name(&line, "consumer", consumer->text);
@@ -204,6 +212,7 @@ static void versions(FILE *out, const struct yk_part *parts, size_t count)
 const struct yk_writer yk_writer_json = {
     .result = result,
     .roster = roster,
+    .check = check,
     .checks = checks,
     .screen = screen,
     .version = versions,

@@ -368,23 +368,32 @@ static void print_passed(FILE *out, const struct yk_id *node, const struct yk_pa
              warnings[0] != '\0' ? "warning: " : "no problems found from this host", warnings);
 }
 
+static void print_check(FILE *out, const char *label, const struct yk_check *check)
+{
+    static const char *const marks[] = {
+        [YK_CHECK_OK] = "ok", [YK_CHECK_BROKEN] = "BROKEN", [YK_CHECK_UNCHECKED] = "?"};
+
+    yk_print(out, "%-7s %-9s %s", marks[check->verdict], label, check->text);
+    if (check->next[0] != '\0') {
+        yk_print(out, "%-17s %s %s", "",
+                 check->verdict == YK_CHECK_BROKEN ? "next:" : "see:", check->next);
+    }
+}
+
+static void check(FILE *out, const struct yk_id *node, const struct yk_check *check)
+{
+    (void)node; /* the text names it */
+    print_check(out, check->name, check);
+}
+
 static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path_checks *checks,
                    const struct yk_problems *problems)
 {
     const struct yk_problem *problem = yk_problem_of(problems, consumer);
     char text[YK_PROBLEM_TEXT_MAX];
-    static const char *const marks[] = {
-        [YK_CHECK_OK] = "ok", [YK_CHECK_BROKEN] = "BROKEN", [YK_CHECK_UNCHECKED] = "?"};
 
     for (size_t i = 0; i < checks->count; i++) {
-        const struct yk_check *check = &checks->checks[i];
-
-        yk_print(out, "%-7s %-9s %s", marks[check->verdict], check_label(check->name, checks),
-                 check->text);
-        if (check->next[0] != '\0') {
-            yk_print(out, "%-17s %s %s", "",
-                     check->verdict == YK_CHECK_BROKEN ? "next:" : "see:", check->next);
-        }
+        print_check(out, check_label(checks->checks[i].name, checks), &checks->checks[i]);
     }
     if (problem != NULL) {
         yk_print(out, "check %s", yk_problem_text(text, problems, problem));
@@ -425,6 +434,7 @@ static void versions(FILE *out, const struct yk_part *parts, size_t count)
 const struct yk_writer yk_writer_text = {
     .result = result,
     .roster = roster,
+    .check = check,
     .checks = checks,
     .screen = screen,
     .version = versions,

@@ -89,7 +89,7 @@ static void diagnose_node(const char *path)
 
     if (yk_config_id_of(path, &id) && !yk_site_file_reserves(id.text)) {
         snprintf(title, sizeof title, "yoke why %s", id.text);
-        COMMAND(title, "yoke", "why", id.text, "--config", path);
+        COMMAND(title, "yoke", "why", id.text, "--no-send", "--config", path);
     }
 }
 

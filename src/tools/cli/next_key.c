@@ -1,0 +1,133 @@
+#include "cli/next_key.h"
+
+#include <stdlib.h>
+
+#include "base/natural.h"
+#include "cli/writer.h"
+#include "command/print.h"
+#include "diagnosis/location.h"
+
+static int by_id(const void *a, const void *b)
+{
+    const struct yk_hearing *left = a, *right = b;
+
+    return yk_natural_compare(left->node.text, right->node.text);
+}
+
+/* Without an agent, it listens for several announcements of each node, in case some are lost. */
+static bool find_nodes(struct yk_context *context, struct yk_local *local, struct yk_refusal *why)
+{
+    if (!context->access.auth.next.set) {
+        return yk_refuse(why, YK_EXIT_CONFIG,
+                         "--next-key: this command has no next key; run it as root on a host that "
+                         "has \"psk_file_next\" (see docs/operate/key-rotation.md)");
+    }
+    yk_local_learn(local, context);
+    if (!yk_context_join(context, why)) {
+        return false;
+    }
+    if (!context->is_complete) {
+        yk_context_listen_until(context, context->joined + YK_PEER_TIMEOUT);
+    }
+    return true;
+}
+
+/* Only a node that answers the current key is proved to lack the next one. */
+static struct yk_check judge(const struct yk_context *context, const struct yk_hearing *with_next,
+                             const struct yk_hearing *with_current)
+{
+    const struct yk_peer *peer = yk_peers_find(&context->observer->site.peers, &with_next->node);
+    struct yk_check check = yk_hearing_check(with_next, "");
+
+    if (with_next->result == YK_HEARS_NO && with_current->result == YK_HEARS_YES && peer != NULL) {
+        check.next[0] = '\0';
+        snprintf(check.text, sizeof check.text,
+                 "%s at %s has missed round 1: it answers the current key, but not the next one",
+                 with_next->node.text, YK_HOST_TEXT(peer));
+    } else if (with_next->result == YK_HEARS_NO) {
+        check.verdict = YK_CHECK_UNCHECKED;
+        snprintf(check.text, sizeof check.text, "%s is unchecked: it answers neither key",
+                 with_next->node.text);
+    }
+    return check;
+}
+
+/* The first key signs; both verify. */
+static void swap_keys(struct yk_auth *auth)
+{
+    struct yk_auth swapped = {.key = auth->next, .next = auth->key};
+
+    *auth = swapped;
+    yk_auth_fini(&swapped);
+}
+
+/* `hearings` has room for twice `count`: the silent nodes are asked again with the current key. */
+static void ask_all(struct yk_transmitter *transmitter, struct yk_hearing *hearings, size_t count)
+{
+    size_t silent = 0;
+
+    swap_keys(&transmitter->context->access.auth);
+    yk_transmitter_hold_hearings(transmitter, hearings, count);
+    swap_keys(&transmitter->context->access.auth);
+    for (size_t i = 0; i < count; i++) {
+        if (hearings[i].result == YK_HEARS_NO) {
+            hearings[count + silent++].node = hearings[i].node;
+        }
+    }
+    yk_transmitter_hold_hearings(transmitter, hearings + count, silent);
+}
+
+static int report(const struct yk_context *context, const struct yk_hearing *hearings, size_t count,
+                  bool json)
+{
+    const struct yk_hearing *again = hearings + count;
+    size_t sums[YK_CHECK_UNCHECKED + 1] = {0};
+
+    for (size_t i = 0; i < count; i++) {
+        const struct yk_check check = judge(context, &hearings[i], again);
+
+        again += hearings[i].result == YK_HEARS_NO;
+        sums[check.verdict]++;
+        if (json || check.verdict != YK_CHECK_OK) {
+            yk_writer(json)->check(stdout, &hearings[i].node, &check);
+        }
+    }
+    if (!json) {
+        yk_print(stdout, "next key %s: %zu accepted, %zu missed, %zu unchecked",
+                 context->access.auth.next.fingerprint, sums[YK_CHECK_OK], sums[YK_CHECK_BROKEN],
+                 sums[YK_CHECK_UNCHECKED]);
+    }
+    if (sums[YK_CHECK_BROKEN] > 0) {
+        return YK_EXIT_NO;
+    }
+    return sums[YK_CHECK_OK] > 0 ? YK_EXIT_OK : YK_EXIT_UNANSWERED;
+}
+
+int yk_next_key_check(struct yk_transmitter *transmitter, struct yk_local *local, bool json)
+{
+    struct yk_context *context = transmitter->context;
+    const struct yk_peers *peers = &context->observer->site.peers;
+    const struct yk_peer *peer = NULL;
+    struct yk_hearing *hearings;
+    struct yk_refusal why;
+    size_t count = 0;
+    int status;
+
+    if (!find_nodes(context, local, &why) ||
+        (hearings = yk_new((2 * peers->table.count + 1) * sizeof *hearings, &why)) == NULL) {
+        yk_print_error("%s", why.text);
+        return (int)why.exit;
+    }
+    while ((peer = yk_peers_next(peers, peer)) != NULL) {
+        hearings[count++].node = peer->entry.id;
+    }
+    if (count == 0) {
+        yk_print_error("no nodes found");
+        yk_context_explain_silence(context);
+    }
+    qsort(hearings, count, sizeof *hearings, by_id);
+    ask_all(transmitter, hearings, count);
+    status = report(context, hearings, count, json);
+    free(hearings);
+    return status;
+}

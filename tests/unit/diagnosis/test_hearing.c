@@ -1,0 +1,204 @@
+#include <string.h>
+
+#include "core/node/rng.h"
+#include "core/wire/node_event.h"
+#include "diagnosis/hearing.h"
+#include "lib/suite.h"
+#include "unit/cli_rig.h"
+
+#define SEEDS 300
+
+/* A node's cadence as docs/protocol.md#announce gives it, and the network between it and us. */
+struct world {
+    bool is_deaf, is_at_limit, is_foreign, is_dead;
+    unsigned loss_percent;
+    unsigned lost_frame; /* the number of the only one that is lost; 0: none */
+    yk_time rhythm;      /* it announces itself this often by itself; 0: regularly */
+    yk_time latency;     /* of a request */
+    bool has_rival;      /* another tool asks whenever we do, and the node hears that one */
+    struct yk_rng rng;
+    unsigned frames, requested;
+    yk_time now, announced_at, due, request_at;
+    struct yk_hearing hearing;
+};
+
+static bool arrives(struct world *world)
+{
+    return ++world->frames != world->lost_frame &&
+           yk_rng_between(&world->rng, 0, 99) >= world->loss_percent;
+}
+
+static yk_time interval(struct world *world)
+{
+    return world->rhythm != 0 ? world->rhythm
+                              : yk_rng_between(&world->rng, 1500 * YK_MS, 2500 * YK_MS);
+}
+
+static void on_request(struct world *world)
+{
+    yk_time earliest = world->announced_at + 250 * YK_MS;
+    yk_time due = world->now > earliest ? world->now : earliest;
+
+    if (world->requested < 5 && due < world->due) {
+        world->requested++;
+        world->due = due;
+    }
+}
+
+static void announce(struct world *world)
+{
+    struct yk_frame frame = cli_consumer("tv", "TV", YK_STATE_IDLE, NULL, 0, "");
+
+    if (world->now >= world->announced_at + 1500 * YK_MS) {
+        world->requested = 0;
+    }
+    world->announced_at = world->now;
+    world->due = world->now + interval(world);
+    frame.ts_ms = (int64_t)(world->now / YK_MS);
+    if (!world->is_dead && arrives(world)) {
+        yk_hearing_receive(&world->hearing, &frame, world->now);
+    }
+}
+
+static void ask(struct world *world)
+{
+    struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_ANNOUNCE};
+    uint8_t detail[YK_FRAME_MAX];
+
+    if (world->has_rival) {
+        frame.as.evt.detail = yk_node_event_write(&world->hearing.node, NULL, detail);
+        yk_hearing_receive(&world->hearing, &frame, world->now);
+        on_request(world);
+    }
+    if (!world->is_deaf && arrives(world)) {
+        world->request_at = world->now + world->latency;
+    }
+}
+
+/* Returns the world as it is when the hearing has its result. */
+static struct world run(struct world world, unsigned seed)
+{
+    struct yk_frame frame = cli_consumer("tv", "TV", YK_STATE_IDLE, NULL, 0, "");
+    static struct cli_rig rig;
+
+    cli_rig_init(&rig);
+    frame.as.ann.traits.address.ip[0] = world.is_foreign ? 0 : 10;
+    cli_hear(&rig, frame);
+    world.rng.state = seed;
+    world.now = CLI_NOW + seed * YK_MS;
+    world.due = world.now + yk_rng_between(&world.rng, 0, interval(&world));
+    world.announced_at = world.now - yk_rng_between(&world.rng, 0, 1000 * YK_MS);
+    world.requested = world.is_at_limit ? 5 : 0;
+    world.hearing.node = cli_id("tv");
+    yk_hearing_begin(&world.hearing, &rig.observer.site.peers, world.now);
+    cli_rig_fini(&rig);
+    for (; world.hearing.result == YK_HEARS_ASKING; world.now += YK_MS) {
+        if (yk_hearing_ask(&world.hearing, world.now)) {
+            ask(&world);
+        }
+        if (world.now == world.request_at) {
+            on_request(&world);
+        }
+        if (world.now >= world.due) {
+            announce(&world);
+        }
+    }
+    return world;
+}
+
+/* Every seed has this result, within this time. */
+static void expect(struct world world, enum yk_hears result, yk_time limit)
+{
+    for (unsigned seed = 1; seed <= SEEDS; seed++) {
+        struct world after = run(world, seed);
+
+        ck_assert_msg(after.hearing.result == result, "seed %u: %d", seed, after.hearing.result);
+        ck_assert_uint_le(after.now - after.hearing.began, limit);
+    }
+}
+
+START_TEST(a_healthy_node_is_proved_at_once)
+{
+    expect((struct world){0}, YK_HEARS_YES, 1200 * YK_MS);
+}
+END_TEST
+
+START_TEST(the_time_is_that_of_the_network)
+{
+    struct world after = run((struct world){.latency = 120 * YK_MS}, 1);
+
+    ck_assert_str_eq(yk_hearing_check(&after.hearing, "").text,
+                     "tv hears this host: it answered in 120.0 ms");
+}
+END_TEST
+
+START_TEST(neither_the_limit_nor_a_lost_frame_is_silence)
+{
+    for (unsigned lost = 0; lost <= 8; lost++) {
+        expect((struct world){.lost_frame = lost}, YK_HEARS_YES, 6 * YK_SECOND);
+    }
+    expect((struct world){.is_at_limit = true}, YK_HEARS_YES, 6 * YK_SECOND);
+}
+END_TEST
+
+START_TEST(a_lossy_network_fails_no_node)
+{
+    unsigned proved = 0;
+
+    for (unsigned seed = 1; seed <= 10 * SEEDS; seed++) {
+        struct world after = run((struct world){.loss_percent = 10, .is_at_limit = seed % 2}, seed);
+
+        ck_assert_int_ne(after.hearing.result, YK_HEARS_NO);
+        proved += after.hearing.result == YK_HEARS_YES;
+    }
+    ck_assert_uint_gt(proved, 9 * SEEDS);
+}
+END_TEST
+
+START_TEST(regular_announcements_are_no_answers)
+{
+    expect((struct world){.is_deaf = true}, YK_HEARS_NO, 11 * YK_SECOND);
+    expect((struct world){.is_deaf = true, .rhythm = 1500 * YK_MS}, YK_HEARS_NO, 11 * YK_SECOND);
+}
+END_TEST
+
+START_TEST(no_rhythm_of_early_announcements_is_an_answer)
+{
+    for (yk_time rhythm = 250 * YK_MS; rhythm < 1490 * YK_MS; rhythm += 10 * YK_MS) {
+        for (unsigned seed = 1; seed <= 10; seed++) {
+            struct world after = run((struct world){.is_deaf = true, .rhythm = rhythm}, seed);
+
+            ck_assert_int_eq(after.hearing.result, YK_HEARS_UNCLEAR);
+        }
+    }
+}
+END_TEST
+
+START_TEST(answers_to_another_tool_prove_nothing)
+{
+    expect((struct world){.is_deaf = true, .has_rival = true}, YK_HEARS_UNCLEAR, 11 * YK_SECOND);
+}
+END_TEST
+
+START_TEST(a_dead_node_and_another_implementation_are_not_judged)
+{
+    expect((struct world){.is_dead = true}, YK_HEARS_UNCLEAR, 3 * YK_SECOND);
+    expect((struct world){.is_foreign = true, .is_deaf = true}, YK_HEARS_FOREIGN, 0);
+}
+END_TEST
+
+int main(void)
+{
+    const TTest *const tests[] = {
+        a_healthy_node_is_proved_at_once,
+        the_time_is_that_of_the_network,
+        neither_the_limit_nor_a_lost_frame_is_silence,
+        a_lossy_network_fails_no_node,
+        regular_announcements_are_no_answers,
+        no_rhythm_of_early_announcements_is_an_answer,
+        answers_to_another_tool_prove_nothing,
+        a_dead_node_and_another_implementation_are_not_judged,
+        NULL,
+    };
+    return suite_main("hearing", tests);
+}
