@@ -231,7 +231,7 @@ $(BUILD)/yoke: $(BUILD)/programs/yoke.o $(BUILD)/programs/commit.o $(call object
 $(SETUP_PROGRAMS): $(BUILD)/yoke-%: $(BUILD)/programs/%.o $(BUILD)/programs/commit.o $(BUILD)/libsetup.a $(BUILD)/libcli.a $(LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(PKG_LIBS) $(SETUP_LIBS)
 
-$(BUILD)/yoke-agent: $(BUILD)/programs/agent.o $(BUILD)/programs/commit.o $(BUILD)/libshell.a $(COMMON_LIBS)
+$(BUILD)/yoke-agent: $(BUILD)/programs/agent.o $(BUILD)/programs/commit.o $(BUILD)/libshell.a $(BUILD)/libcli.a $(COMMON_LIBS)
 	$(Q)$(CC) $(ALL_CFLAGS) $(ALL_LDFLAGS) -o $@ $^ $(COMMON_PKG_LIBS)
 
 $(BUILD)/yoke-control: $(BUILD)/programs/control.o $(BUILD)/programs/commit.o $(BUILD)/libcontrol.a $(BUILD)/libbox.a $(BUILD)/libcli.a $(LIBS)

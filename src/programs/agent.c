@@ -1,11 +1,21 @@
 /* yoke-agent: the program that `yoke agent` runs. */
 #include <signal.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/descriptors.h"
+#include "cli/lookout.h"
 #include "command/print.h"
 #include "command/verbs.h"
 #include "shell/start.h"
+
+static struct yk_lookout lookout = {.say = yk_start_print_error};
+
+/* Only for a person: scripts do not wait for the site. */
+static bool admit(const struct yk_config *config, const char *path, struct yk_refusal *why)
+{
+    return !isatty(STDERR_FILENO) || yk_lookout_admit(&lookout, config, path, why);
+}
 
 static int run(const struct yk_options *options)
 {
@@ -13,8 +23,10 @@ static int run(const struct yk_options *options)
                                            .check = options->check,
                                            .commission = options->commission,
                                            .device = options->device,
-                                           .log_level = options->log_level};
+                                           .log_level = options->log_level,
+                                           .admit = admit};
     struct stat facts;
+    int status;
 
     if (options->config == NULL) {
         yk_print_error("--config: missing; specify the agent's configuration with --config FILE");
@@ -28,8 +40,13 @@ static int run(const struct yk_options *options)
         yk_print_error("--device requires --check; specify both");
         return YK_EXIT_USAGE;
     }
-    return stat(options->config, &facts) == 0 && S_ISDIR(facts.st_mode) ? yk_start_folder(&start)
-                                                                        : yk_start(&start);
+    if (stat(options->config, &facts) == 0 && S_ISDIR(facts.st_mode)) {
+        status = yk_start_folder(&start);
+    } else {
+        status = yk_start(&start);
+    }
+    yk_lookout_close(&lookout);
+    return status;
 }
 
 int main(int argc, char **argv)

@@ -204,17 +204,23 @@ static int check(const struct yk_config *config, const char *path, const struct 
     return YK_EXIT_OK;
 }
 
-int yk_start_commission(const struct yk_config *config, const char *path)
+int yk_start_commission(const struct yk_start_options *options, const struct yk_config *config,
+                        const char *path)
 {
     char line[YK_REFUSAL_MAX];
     struct yk_refusal why;
-    bool made;
+    bool exists, made;
 
     yk_owner_begin();
+    exists = yk_file_is_there(config->state_file);
+    yk_owner_end();
     /* Scripts rely on the status for an existing state file, so that refusal comes first. */
-    made =
-        (yk_file_is_there(config->state_file) || yk_config_check_key_choice(config, path, &why)) &&
-        yk_statefile_commission(config->state_file, &why);
+    if (!exists &&
+        (!yk_config_check_key_choice(config, path, &why) || !options->admit(config, path, &why))) {
+        return refuse(&why);
+    }
+    yk_owner_begin();
+    made = yk_statefile_commission(config->state_file, &why);
     yk_owner_end();
     if (!made) {
         return refuse(&why);
@@ -330,7 +336,7 @@ int yk_start(const struct yk_start_options *options)
     }
     warn_of_exposed_password(&config, options->config);
     yk_legacy_warn_others(&config.legacy, yk_start_print_error);
-    status = options->commission ? yk_start_commission(&config, options->config)
+    status = options->commission ? yk_start_commission(options, &config, options->config)
                                  : start_configured(&config, options);
     yk_config_fini(&config);
     return status;

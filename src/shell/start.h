@@ -10,6 +10,8 @@ struct yk_start_options {
     bool check, commission;
     bool device;                 /* the check also queries the device */
     enum yk_log_level log_level; /* 0: as configured */
+    /* Asked before each node is commissioned. False and `why` refuse the node. */
+    bool (*admit)(const struct yk_config *config, const char *path, struct yk_refusal *why);
 };
 
 /* Does what the options ask and returns the exit status. Refusals and warnings go to standard
@@ -33,4 +35,5 @@ void yk_start_check_host(const struct yk_config *config);
 bool yk_start_has_device(const struct yk_config *config);
 bool yk_start_check_device(const struct yk_config *config, struct yk_refusal *why);
 /* Returns the exit status. */
-int yk_start_commission(const struct yk_config *config, const char *path);
+int yk_start_commission(const struct yk_start_options *options, const struct yk_config *config,
+                        const char *path);

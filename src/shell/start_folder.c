@@ -75,7 +75,7 @@ static int check(struct yk_node_set *set, const struct yk_auth *auth, bool asks_
 }
 
 /* Existing state files stay as they are, so this can be repeated after adding files. */
-static int commission(const struct yk_node_set *set)
+static int commission(const struct yk_node_set *set, const struct yk_start_options *options)
 {
     int status = print_refused(set);
 
@@ -86,7 +86,7 @@ static int commission(const struct yk_node_set *set)
         is_new = file->phase == YK_NODE_FILE_LOADED && !yk_file_is_there(file->config->state_file);
         yk_owner_end();
         if (is_new) {
-            int result = yk_start_commission(file->config, file->path);
+            int result = yk_start_commission(options, file->config, file->path);
 
             status = status != YK_EXIT_OK ? status : result;
         }
@@ -158,7 +158,7 @@ int yk_start_folder(const struct yk_start_options *options)
     if (!yk_node_set_load(&set, yk_start_print_error, &why)) {
         status = refuse(&why);
     } else {
-        status = options->commission ? commission(&set) : start_loaded(&set, options);
+        status = options->commission ? commission(&set, options) : start_loaded(&set, options);
     }
     yk_node_set_close(&set);
     return status;

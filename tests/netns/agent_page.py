@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import shlex
 import shutil
 
 import agent
@@ -50,6 +51,7 @@ def install(lab):
 def test_the_page_leads_to_a_pairing(lab):
     case.need_program("ffmpeg")
     case.need_program("ffplay")
+    case.need_program("script")
     host, home = lab.host("desktop"), lab.dir / "home"
     home.mkdir()
     env = {
@@ -65,6 +67,8 @@ def test_the_page_leads_to_a_pairing(lab):
             setup.append(line)
             continue
         argv = ["sh", "-ec", "; ".join([*setup, f"exec {line.removesuffix(' &')}"])]
+        if "--commission" in line:  # it listens only in a terminal
+            argv = ["script", "--quiet", "--return", "-c", shlex.join(argv), "/dev/null"]
         if line.endswith(" &"):
             background.append(host.spawn(f"job-{len(background)}", argv, env))
             background[-1].wait_until(

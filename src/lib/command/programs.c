@@ -199,6 +199,9 @@ const struct yk_verb yk_verb_agent = {
              "below /usr/share/yoke or /usr/local/share/yoke. docs/install/agent.md has the\n"
              "steps, and \"man yoke.json\" lists all members.\n"
              "\n"
+             "In a terminal, --commission first listens to the site for 3 s. It refuses a node\n"
+             "whose ID or stream is in use, and warns if no node has its key.\n"
+             "\n"
              "If FILE is a folder, one process runs every ID.json in it (drivers jap, command\n"
              "and null). A bad file stops only its own node. --check then checks all files,\n"
              "and --commission creates the missing state files.\n",
@@ -209,7 +212,7 @@ const struct yk_verb yk_verb_agent = {
         "  73  a file cannot be created, or --commission found an existing state file\n"
         "  75  another agent is using the state file or folder, or a temporary failure\n"
         "  77  a configuration, key or state file has unsafe permissions or ownership\n"
-        "  78  invalid configuration, key or state\n",
+        "  78  invalid configuration, key or state, or --commission found a conflict\n",
 };
 
 const struct yk_verb yk_verb_box = {

@@ -8,10 +8,10 @@
 #include "base/owner.h"
 #include "base/path_owner.h"
 #include "cli/local.h"
+#include "cli/lookout.h"
 #include "cli/names.h"
 #include "command/print.h"
 #include "config/key.h"
-#include "diagnosis/location.h"
 #include "diagnosis/media.h"
 #include "setup/ask.h"
 
@@ -262,7 +262,6 @@ static bool check_names(const struct yk_peers *peers, const struct yk_peer *self
 {
     const char *name = json_string_value(json_object_get(draft->node, "name"));
     const struct yk_peer *peer = NULL;
-    char label[YK_LABEL_MAX];
     struct yk_id id;
 
     for (size_t i = 0; i < 2; i++) {
@@ -277,10 +276,8 @@ static bool check_names(const struct yk_peers *peers, const struct yk_peer *self
         bool has_id = draft->before == NULL && is_called(peer, draft->id);
 
         if (peer != self && (has_id || is_called(peer, name))) {
-            return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                             "%s: node already exists at %s; choose another %s",
-                             yk_label(label, peers, &peer->entry.id), YK_HOST_TEXT(peer),
-                             has_id ? "ID" : "--name") ||
+            return yk_refuse_same_node(why, YK_EXIT_CANNOT_MAKE, peers, peer,
+                                       has_id ? "choose another ID" : "choose another --name") ||
                    yk_blame(why, YK_REFUSED_CONFLICT, has_id ? "ID" : "--name");
         }
     }
@@ -300,13 +297,11 @@ static bool check_media(const struct yk_peers *peers, const struct yk_peer *self
         json_dumps(json_object_get(draft->document, "media"), JSON_COMPACT | JSON_SORT_KEYS);
     const struct yk_peer *peer =
         media == NULL ? NULL : yk_peers_with_media(peers, yk_slice_of(media), self);
-    char label[YK_LABEL_MAX];
 
     free(media);
     return peer == NULL ||
-           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                     "%s: already uses the same stream; choose another group, channel or --program",
-                     yk_label(label, peers, &peer->entry.id)) ||
+           yk_refuse_same_stream(why, YK_EXIT_CANNOT_MAKE, peers, peer,
+                                 "choose another group, channel or --program") ||
            yk_blame(why, YK_REFUSED_CONFLICT, peer->stream.port != 0 ? "--stream" : NULL);
 }
 

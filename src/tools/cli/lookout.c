@@ -1,0 +1,128 @@
+#include "cli/lookout.h"
+
+#include <stdio.h>
+
+#include "config/config_site.h"
+#include "diagnosis/label.h"
+#include "diagnosis/location.h"
+#include "diagnosis/trouble.h"
+
+bool yk_refuse_same_node(struct yk_refusal *why, enum yk_exit exit, const struct yk_peers *peers,
+                         const struct yk_peer *peer, const char *remedy)
+{
+    char label[YK_LABEL_MAX];
+
+    return yk_refuse(why, exit, "%s: node already exists at %s; %s",
+                     yk_label(label, peers, &peer->entry.id), YK_HOST_TEXT(peer), remedy);
+}
+
+bool yk_refuse_same_stream(struct yk_refusal *why, enum yk_exit exit, const struct yk_peers *peers,
+                           const struct yk_peer *peer, const char *remedy)
+{
+    char label[YK_LABEL_MAX];
+
+    return yk_refuse(why, exit, "%s: already uses the same stream at %s; %s",
+                     yk_label(label, peers, &peer->entry.id), YK_HOST_TEXT(peer), remedy);
+}
+
+static void say_unchecked(const struct yk_lookout *lookout, const char *cause)
+{
+    char line[YK_REFUSAL_MAX] = "not checked against the site";
+
+    yk_append(line, sizeof line, ": ", "%s", cause);
+    lookout->say(line);
+}
+
+/* This host's agents are not asked: for some seconds, they take a dead node for live, which would
+ * block its replacement. */
+static void listen_to_site(struct yk_lookout *lookout, const char *path)
+{
+    const struct yk_options options = {.config = path, .may_lack_key = true};
+    struct yk_refusal why;
+    struct yk_context *context = yk_context_open(&options, &why);
+
+    if (context != NULL && yk_context_join(context, &why)) {
+        yk_context_listen_until(context, context->joined + YK_LISTEN_DEFAULT);
+        lookout->context = context;
+        return;
+    }
+    say_unchecked(lookout, why.text);
+    if (context != NULL) {
+        yk_context_close(context);
+    }
+}
+
+static bool check_conflicts(const struct yk_peers *peers, const struct yk_config *config,
+                            struct yk_refusal *why)
+{
+    const struct yk_peer *self = yk_peers_find(peers, &config->id), *other = NULL;
+
+    /* On this host, it is the node itself, whose state file was lost while it ran. */
+    if (yk_peers_is_live(peers, &config->id) && !yk_is_on_this_host(self)) {
+        return yk_refuse_same_node(why, YK_EXIT_CONFIG, peers, self,
+                                   "choose another ID, or stop that node if this one replaces it");
+    }
+    if (config->media_size > 0) {
+        other = yk_peers_with_media(peers, (struct yk_slice){config->media, config->media_size},
+                                    yk_peers_is_live(peers, &config->id) ? self : NULL);
+    }
+    return other == NULL ||
+           yk_refuse_same_stream(why, YK_EXIT_CONFIG, peers, other,
+                                 "choose another group, channel or program in \"media\", or stop "
+                                 "that source if this one replaces it");
+}
+
+bool yk_lookout_admit(struct yk_lookout *lookout, const struct yk_config *config, const char *path,
+                      struct yk_refusal *why)
+{
+    if (!lookout->has_listened) {
+        lookout->has_listened = true;
+        listen_to_site(lookout, path);
+    }
+    lookout->nodes++;
+    lookout->sources += config->media_size > 0;
+    if (lookout->context != NULL &&
+        !check_conflicts(&lookout->context->observer->site.peers, config, why)) {
+        lookout->has_refused = true;
+        return yk_config_refuse_in(path, why);
+    }
+    return true;
+}
+
+static void sum_up(const struct yk_lookout *lookout)
+{
+    static const char *const free_things[2][2] = {{"ID is", "ID and the stream are"},
+                                                  {"IDs are", "IDs and streams are"}};
+    const struct yk_site *site = &lookout->context->observer->site;
+    const struct yk_refused *other_key = yk_site_next_refused(site, YK_REFUSED_KEY, NULL, yk_now());
+    const struct yk_refused *ahead = yk_site_next_refused(site, YK_REFUSED_AHEAD, NULL, yk_now());
+    const unsigned heard = site->peers.live_count;
+    char line[YK_REFUSAL_MAX];
+
+    if (heard > 0) {
+        snprintf(line, sizeof line, "%u node%s heard; the %s free", heard, heard == 1 ? "" : "s",
+                 free_things[lookout->nodes > 1][lookout->sources > 0]);
+    } else if (ahead != NULL) {
+        say_unchecked(lookout, yk_refused_text(line, site, ahead));
+        return;
+    } else if (other_key != NULL) {
+        snprintf(line, sizeof line,
+                 "warning: nodes were heard, but none with this key; to belong to their site, run "
+                 "\"yoke invite\" on %s and \"yoke join\" here",
+                 YK_SENDER_TEXT(other_key->from));
+    } else {
+        snprintf(line, sizeof line, "no nodes heard at %s", yk_context_network(lookout->context));
+    }
+    lookout->say(line);
+}
+
+void yk_lookout_close(struct yk_lookout *lookout)
+{
+    if (lookout->context == NULL) {
+        return;
+    }
+    if (!lookout->has_refused) {
+        sum_up(lookout);
+    }
+    yk_context_close(lookout->context);
+}

@@ -1,0 +1,112 @@
+"""In a terminal, `yoke agent --commission` listens to the site first."""
+
+import json
+import shlex
+
+import agent
+import case
+from case import equal, exits, true
+from lab import command
+from node_folder import Folder
+
+
+def commission(host, path, status, *words):
+    """In a terminal. Returns what it has printed."""
+    case.need_program("script")
+    line = shlex.join([str(agent.YOKE), "agent", "--config", str(path), "--commission"])
+    done = host.call(["script", "--quiet", "--return", "-c", line, "/dev/null"], agent.SANITIZER_ENV)
+    equal(done.returncode, status, f"the exit status after {done.stdout}")
+    for word in words:
+        true(word in done.stdout, f"{word!r} is not in {done.stdout}")
+    return done.stdout
+
+
+def admitted(node, *words):
+    said = commission(node.host, node.config_file, 0, "commissioned", *words)
+    true(node.state_file.exists(), f"the state file after {said}")
+    return said
+
+
+def refused(node, *words):
+    commission(node.host, node.config_file, 78, *words)
+    true(not node.state_file.exists(), "a refused node has no state file")
+
+
+def copy_of(lab, node, host_name):
+    """The same file on another host, with a state file of its own."""
+    options = {"media": node.config.get("media"), "state_dir": lab.dir / f"{host_name}-state"}
+    return agent.Agent(lab.host(host_name), node.id, node.config["node"]["role"], **options)
+
+
+def test_a_cloned_configuration_is_refused_and_nothing_is_sent(lab):
+    observer = case.observe(lab)
+    enc, dec = case.encoder(lab), case.decoder(lab)
+    clone = copy_of(lab, dec, "clone")
+    refused(clone, f"dec: node already exists at {dec.host.address}", "choose another ID")
+    refused(
+        case.encoder(lab, "enc-2", start=False),
+        f"enc: already uses the same stream at {enc.host.address}",
+        "choose another group",
+    )
+    other = case.encoder(lab, "enc-3", media={**case.MEDIA, "group": "239.10.0.6"}, start=False)
+    admitted(other, "2 nodes heard; the ID and the stream are free")
+    admitted(case.decoder(lab, "dec-2", start=False), "2 nodes heard; the ID is free")
+    observer.catch_up()
+    equal({heard.frame["origin"] for heard in observer.select()} - {"observer"}, {"enc", "dec"}, "the senders")
+
+    said = exits(case.run_agent(clone, "--commission"), 0, "a script").err
+    true("heard" not in said and "not checked" not in said, f"a script does not listen: {said}")
+    commission(clone.host, clone.config_file, 73, "exists")
+
+
+def test_another_program_of_a_multiplex_is_no_conflict(lab):
+    case.encoder(lab, "one", media={**case.MEDIA, "program": 1})
+    admitted(case.encoder(lab, "two", media={**case.MEDIA, "program": 2}, start=False), "1 node heard")
+    refused(case.encoder(lab, "again", media={**case.MEDIA, "program": 1}, start=False), "the same stream")
+
+
+def test_a_lost_state_file_and_a_dead_host_are_replaced(lab):
+    enc = case.encoder(lab)
+    enc.state_file.unlink()
+    admitted(enc, "1 node heard")  # while it runs
+
+    spare = copy_of(lab, enc, "spare")
+    neighbour = case.decoder(lab, host=spare.host)
+    neighbour.wait_hears("enc")
+    enc.kill()
+    admitted(spare, "1 node heard")  # while the agent beside it still takes the old one for live
+
+
+def test_another_key_is_a_warning_and_no_conflict(lab):
+    dec = case.decoder(lab)
+    stranger = copy_of(lab, dec, "stranger")
+    stranger.config["psk_file"] = str(agent.key_file(lab.agent_dir, b"the key of another site\n", "other.psk"))
+    stranger.write_config()
+    admitted(stranger, "warning", "none with this key", "yoke join", dec.host.address)
+
+    case.decoder(lab, "neighbour", more={"psk_file": stranger.config["psk_file"]})
+    stranger.state_file.unlink()
+    true("warning" not in admitted(stranger, "1 node heard"), "two sites may share a network")
+
+
+def test_what_cannot_be_checked_is_commissioned(lab):
+    admitted(case.decoder(lab, "first", start=False), "no nodes heard")
+    admitted(case.decoder(lab, "unplugged", start=False, interface="eth7"), "not checked", "eth7")
+    hidden = {"psk_file": "/run/credentials/yoke-agent@hidden.service/site.psk"}
+    admitted(case.decoder(lab, "hidden", start=False, more=hidden), "not checked", hidden["psk_file"])
+
+
+def test_a_folder_listens_once_and_refuses_only_the_conflicts(lab):
+    dec, rack = case.decoder(lab), Folder(lab.host("rack"))
+    for screen in ("dec", "tv-1", "tv-2"):
+        rack.add_screen(screen)
+    command(["find", rack.states, "-type", "f", "-delete"])
+    commission(rack.host, rack.path, 78, f"{rack.file('dec')}: dec: node already exists at {dec.host.address}")
+    equal(sorted(path.stem for path in rack.states.glob("*.json")), ["tv-1", "tv-2"], "the commissioned nodes")
+
+    rack.file("dec").unlink()
+    equal(commission(rack.host, rack.path, 0), "", "nothing is new, so nothing is heard")
+    command(["find", rack.states, "-type", "f", "-delete"])
+    said = commission(rack.host, rack.path, 0, "1 node heard; the IDs are free")
+    equal((said.count("heard"), said.count("commissioned")), (1, 2), said)
+    true(json.loads((rack.states / "tv-1.json").read_text()), "the state")
