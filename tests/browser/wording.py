@@ -23,6 +23,7 @@ OBSERVED = (
     "source-offline",
     "source-failed",
     "source-silent",
+    "missed-rotation",
     "usb-in-use",
 )
 REPORTED = list({label: code for code, label in FAULT_LABELS.items() if code not in OBSERVED}.values())

@@ -62,6 +62,7 @@ def test_a_screen_that_missed_the_first_round(lab):
     wait_for("the server's verdict", lambda: site.control.devices()["tv"]["verdict"])
     device = site.control.devices()["tv"]
     equal((device["verdict"]["code"], device["verdict"]["label"]), ("source-unreachable", "Missed key rotation"), "tv")
+    equal(device["verdict"]["cause"], "missed-rotation", "the cause")
     true(ROTATION in device["diagnosis"]["cause"] and ROTATION in device["diagnosis"]["remedy"], device)
 
     for why in (site.source.yoke("why", "tv"), site.from_laptop("why", "tv")):

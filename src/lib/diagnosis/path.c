@@ -216,7 +216,7 @@ static bool fail_on_key(struct yk_walk *walk, const char *sender, const char *ke
 {
     char text[YK_ROTATION_TEXT_MAX];
 
-    return yk_walk_broken(walk, "key", YK_ROTATION_REMEDY, "%s",
+    return yk_walk_broken(walk, "key", yk_fault_info(YK_FAULT_MISSED_ROTATION)->remedy, "%s",
                           yk_rotation_text(text, walk->consumer, sender, key));
 }
 
@@ -227,7 +227,7 @@ static bool check_key(struct yk_walk *walk)
     if (ours[0] == '\0') {
         return yk_walk_ok(walk, "key", "open: messages are not signed");
     }
-    if (walk->checks->verdict.lacks_key) {
+    if (walk->checks->verdict.cause == YK_FAULT_MISSED_ROTATION) {
         return fail_on_key(walk, walk->producer->entry.id.text, walk->producer->key);
     }
     if (has_missed_a_switch(walk) && yk_may_lack_key(walk->consumer, ours)) {

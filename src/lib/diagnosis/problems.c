@@ -67,7 +67,7 @@ static struct yk_problem with_own_fault(const struct yk_peers *peers, struct yk_
         own = yk_verdict_of(peers, problem.peer);
         problem.fault = own.fault != YK_FAULT_NONE ? own.fault : problem.fault;
     }
-    problem.label = yk_fault_words(problem.fault, own.lacks_key)->label;
+    problem.label = yk_fault_info(own.cause != YK_FAULT_NONE ? own.cause : problem.fault)->label;
     return problem;
 }
 

@@ -12,7 +12,7 @@ bool yk_may_lack_key(const struct yk_peer *node, const char *key)
 const char *yk_rotation_text(char out[YK_ROTATION_TEXT_MAX], const struct yk_peer *node,
                              const char *sender, const char *key)
 {
-    snprintf(out, YK_ROTATION_TEXT_MAX, "it signs with key %s, but %s with %s: " YK_ROTATION_CAUSE,
-             node->key, sender, key);
+    snprintf(out, YK_ROTATION_TEXT_MAX, "it signs with key %s, but %s with %s: %s", node->key,
+             sender, key, yk_fault_info(YK_FAULT_MISSED_ROTATION)->detail);
     return out;
 }

@@ -5,8 +5,6 @@
 
 #include "core/site/peer.h"
 
-#define YK_ROTATION_CAUSE "a host has probably missed a round of a key rotation"
-#define YK_ROTATION_REMEDY "finish the key rotation on every host"
 #define YK_ROTATION_TEXT_MAX (YK_ID_MAX + 128)
 
 /* True when the node is live, and signs with another key than `key`, a fingerprint. False if it

@@ -330,7 +330,7 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
         }
         return true;
     }
-    if (writer->verdict->lacks_key) {
+    if (writer->verdict->cause == YK_FAULT_MISSED_ROTATION) {
         char text[YK_ROTATION_TEXT_MAX];
 
         PUT(writer, "%s", yk_rotation_text(text, peer, source->entry.id.text, source->key));

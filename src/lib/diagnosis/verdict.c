@@ -315,9 +315,11 @@ static struct yk_node_verdict paired_verdict(const struct yk_peers *peers,
     }
     verdict.is_routed = verdict.fault == YK_FAULT_NO_STREAM && are_apart(source, screen);
     /* An encrypted source changes its stream key some seconds before the screen misses it. */
-    verdict.lacks_key = (verdict.fault == YK_FAULT_SOURCE_UNREACHABLE ||
-                         verdict.fault == YK_FAULT_DECRYPTION_FAILED) &&
-                        yk_may_lack_key(screen, source->key);
+    if ((verdict.fault == YK_FAULT_SOURCE_UNREACHABLE ||
+         verdict.fault == YK_FAULT_DECRYPTION_FAILED) &&
+        yk_may_lack_key(screen, source->key)) {
+        verdict.cause = YK_FAULT_MISSED_ROTATION;
+    }
     return verdict;
 }
 
@@ -476,10 +478,8 @@ struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict)
     struct yk_remedy remedy = yk_remedy_fill(yk_remedy_choose(fault, verdict->is_on_box),
                                              verdict->node.text, verdict->is_appliance);
 
-    if (verdict->lacks_key) {
-        strcpy(remedy.text, YK_ROTATION_REMEDY);
-    } else if (verdict->is_relayed && (fault == YK_FAULT_OFFLINE || fault == YK_FAULT_HOST_DOWN ||
-                                       fault == YK_FAULT_SOURCE_OFFLINE)) {
+    if (verdict->is_relayed && (fault == YK_FAULT_OFFLINE || fault == YK_FAULT_HOST_DOWN ||
+                                fault == YK_FAULT_SOURCE_OFFLINE)) {
         yk_append(remedy.text, sizeof remedy.text, "; ", "%s",
                   "relays also drop its frames if its clock is over 5 min behind");
     } else if (verdict->is_relayed && fault == YK_FAULT_SOURCE_UNREACHABLE) {
@@ -498,15 +498,6 @@ bool yk_verdict_replaces_advice(const struct yk_node_verdict *verdict)
     return verdict->is_on_box && yk_fault_info(verdict->fault)->box_remedy[0] != '\0';
 }
 
-/* The codes stay, because programs may test for them. */
-const struct yk_fault_info *yk_fault_words(enum yk_fault fault, bool lacks_key)
-{
-    static const struct yk_fault_info rotation = {.label = "Missed key rotation",
-                                                  .detail = YK_ROTATION_CAUSE};
-
-    return lacks_key ? &rotation : yk_fault_info(fault);
-}
-
 const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdict)
 {
     static const struct yk_fault_info own = {
@@ -519,9 +510,8 @@ const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdi
     if (verdict->is_uncontrolled && yk_fault_info(verdict->fault)->offline != NULL) {
         return verdict->is_inherited ? &inherited : &own;
     }
-    return yk_fault_words(verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE
-                                                       : yk_verdict_cause(verdict),
-                          verdict->lacks_key);
+    return yk_fault_info(verdict->is_source_unplugged ? YK_FAULT_SOURCE_OFFLINE
+                                                      : yk_verdict_cause(verdict));
 }
 
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict)

@@ -9,7 +9,7 @@
 enum yk_off { YK_OFF_NO, YK_OFF_BY_SETTING, YK_OFF_BY_REMOTE };
 
 struct yk_node_verdict {
-    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next fourteen members are zero */
+    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next thirteen members are zero */
     enum yk_impact impact;
     enum yk_fault_owner owner; /* never YK_BLAME_NODE for a fault */
     struct yk_id node;         /* where to look: the node itself or its source */
@@ -19,9 +19,8 @@ struct yk_node_verdict {
     bool is_on_box;            /* `node` runs on a box; only the control server knows and sets it */
     bool is_relayed;           /* `node` is known to be in another network */
     bool is_routed;            /* the stream that is missing has to cross a router */
-    bool lacks_key;            /* the screen does not hear a source that signs with another key */
     bool is_source_unplugged;  /* it is inherited from an appliance that does not respond */
-    enum yk_fault cause;       /* a warning of `node` that explains the fault, or YK_FAULT_NONE */
+    enum yk_fault cause;       /* what explains the fault, such as a warning; or YK_FAULT_NONE */
     struct yk_id switcher;     /* that of `node`, if it has failed as a whole */
     /* `node` is an appliance that only lacks its agent, so its picture probably continues. */
     bool is_uncontrolled;
@@ -76,8 +75,6 @@ struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict);
 bool yk_verdict_replaces_advice(const struct yk_node_verdict *verdict);
 /* The label and detail for people, which can be more exact than those of its code. */
 const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdict);
-/* The same where the text is about the node itself, and not about what it controls. */
-const struct yk_fault_info *yk_fault_words(enum yk_fault fault, bool lacks_key);
 /* The values are valid as long as `verdict` is. */
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict);
 const char *yk_fault_owner_name(enum yk_fault_owner owner);

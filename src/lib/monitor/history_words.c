@@ -123,7 +123,7 @@ static void add_fault(char *out, const struct yk_site *site, const struct yk_his
         /* The screen's own text is about the consequence. */
         snprintf(cause, sizeof cause, "%s is offline",
                  yk_label(label, &site->peers, &verdict->node));
-    } else if (verdict->fault == YK_FAULT_SOURCE_UNREACHABLE && !verdict->lacks_key) {
+    } else if (yk_verdict_cause(verdict) == YK_FAULT_SOURCE_UNREACHABLE) {
         /* The screen's own text suspects a source that may be well. */
         snprintf(cause, sizeof cause, "it does not hear %s",
                  yk_label(label, &site->peers, &entry->peer->pairing.producer));
@@ -187,7 +187,7 @@ static void add_failed_switch(char *out, const struct yk_site *site,
     if (operation->outcome != YK_SEEN_REFUSED &&
         yk_may_lack_key(yk_peers_find(&site->peers, &entry->id),
                         site->receiver.auth->key.fingerprint)) {
-        ADD(out, YK_ROTATION_CAUSE);
+        ADD(out, "%s", yk_fault_info(YK_FAULT_MISSED_ROTATION)->detail);
     }
 }
 

@@ -318,8 +318,9 @@ static void explain_unanswered(const struct yk_request *operation, struct yk_con
                        consumer);
         yk_context_explain_silence(context);
     } else if (yk_may_lack_key(peer, key)) {
-        yk_print_error("%s: did not respond; %s; " YK_ROTATION_REMEDY, consumer,
-                       yk_rotation_text(cause, peer, "this host", key));
+        yk_print_error("%s: did not respond; %s; %s", consumer,
+                       yk_rotation_text(cause, peer, "this host", key),
+                       yk_fault_info(YK_FAULT_MISSED_ROTATION)->remedy);
     } else {
         yk_print_error("%s: last seen %s ago, but did not respond: it just went offline (the "
                        "pairing applies when it returns), cannot save its state (check its log), "

@@ -249,8 +249,9 @@ static void decide_unanswered(const struct yk_control *control, struct yk_switch
         yk_switch_decide(line, YK_RESULT_UNANSWERED, info->code,
                          yk_fault_text(control, peer, YK_FAULT_STATE_NOT_SAVED));
     } else if (yk_may_lack_key(peer, control->observer.site.receiver.auth->key.fingerprint)) {
+        info = yk_fault_info(YK_FAULT_MISSED_ROTATION);
         yk_switch_decide(line, YK_RESULT_UNANSWERED, OTHER_KEY,
-                         json_string("no response: " YK_ROTATION_CAUSE "; " YK_ROTATION_REMEDY));
+                         json_sprintf("no response: %s; %s", info->detail, info->remedy));
     } else {
         yk_switch_decide(line, YK_RESULT_UNANSWERED, NULL, json_string("no response yet"));
     }
