@@ -4,17 +4,17 @@
 #include <unistd.h>
 
 #include "base/descriptors.h"
-#include "cli/lookout.h"
+#include "cli/conflict_check.h"
 #include "command/print.h"
 #include "command/verbs.h"
 #include "shell/start.h"
 
-static struct yk_lookout lookout = {.say = yk_start_print_error};
+static struct yk_conflict_check check = {.print = yk_start_print_error};
 
 /* Only for a person: scripts do not wait for the site. */
 static bool admit(const struct yk_config *config, const char *path, struct yk_refusal *why)
 {
-    return !isatty(STDERR_FILENO) || yk_lookout_admit(&lookout, config, path, why);
+    return !isatty(STDERR_FILENO) || yk_conflict_check_admit(&check, config, path, why);
 }
 
 static int run(const struct yk_options *options)
@@ -45,7 +45,7 @@ static int run(const struct yk_options *options)
     } else {
         status = yk_start(&start);
     }
-    yk_lookout_close(&lookout);
+    yk_conflict_check_close(&check);
     return status;
 }
 

@@ -1,4 +1,4 @@
-"""The step "hears" of yoke why, and the check of a key rotation's first round. tests/unit/diagnosis/test_hearing.c has
+"""The step "hears" of yoke why, and the check of a key rotation's first round. tests/unit/diagnosis/test_ping.c has
 the rare orders of events."""
 
 import json

@@ -579,19 +579,19 @@ static bool check_node(struct yk_walk *walk, const struct yk_condition *conditio
 
 /* A node that does not hear this host may well hear all others. So if it has a fault, the check
  * that explains that fault remains the result. */
-static bool check_hearing_and_node(struct yk_walk *walk, const struct yk_condition *condition)
+static bool check_ping_and_node(struct yk_walk *walk, const struct yk_condition *condition)
 {
-    const struct yk_check *hearing = walk->facts->hearing;
+    const struct yk_check *ping = walk->facts->ping;
     struct yk_path_checks *checks = walk->checks;
 
-    if (hearing != NULL) {
-        checks->checks[checks->count++] = *hearing;
+    if (ping != NULL) {
+        checks->checks[checks->count++] = *ping;
     }
 
     const size_t count = checks->count;
     const bool has_passed = check_node(walk, condition);
 
-    if (hearing != NULL && hearing->verdict == YK_CHECK_BROKEN &&
+    if (ping != NULL && ping->verdict == YK_CHECK_BROKEN &&
         (has_passed || checks->verdict.fault == YK_FAULT_NONE)) {
         checks->count = count;
         return false;
@@ -630,7 +630,7 @@ bool yk_path_check(struct yk_path_checks *checks, const struct yk_path_facts *fa
     if ((facts->is_here && !check_host(&walk, is_own_fault)) ||
         !check_received(&walk, consumer, &facts->consumer, "heard") || !check_key(&walk) ||
         !check_one_sender(&walk, consumer) || !yk_walk_relayed_clock(&walk) ||
-        !check_clock(&walk) || !check_hearing_and_node(&walk, &condition)) {
+        !check_clock(&walk) || !check_ping_and_node(&walk, &condition)) {
         return yk_walk_desk_after_failure(&walk);
     }
     return yk_walk_desk(&walk);

@@ -37,7 +37,7 @@ struct yk_path_facts {
     struct yk_version newest;       /* the highest version known for the consumer */
     struct yk_pairing waiting;      /* see yk_observer_waiting */
     const struct yk_findings *host; /* findings about this host */
-    const struct yk_check *hearing; /* whether the node hears this host; NULL: it was not asked */
+    const struct yk_check *ping;    /* whether the node hears this host; NULL: it was not asked */
     const char *key;                /* fingerprint of the site's key; "" in open mode */
     const char *network;            /* the network that is used, for messages */
     const char *options;            /* options that a yoke command needs here, each after a blank */

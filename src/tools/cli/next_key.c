@@ -9,7 +9,7 @@
 
 static int by_id(const void *a, const void *b)
 {
-    const struct yk_hearing *left = a, *right = b;
+    const struct yk_ping *left = a, *right = b;
 
     return yk_natural_compare(left->node.text, right->node.text);
 }
@@ -33,18 +33,18 @@ static bool find_nodes(struct yk_context *context, struct yk_local *local, struc
 }
 
 /* Only a node that answers the current key is proved to lack the next one. */
-static struct yk_check judge(const struct yk_context *context, const struct yk_hearing *with_next,
-                             const struct yk_hearing *with_current)
+static struct yk_check verdict_of(const struct yk_context *context, const struct yk_ping *with_next,
+                                  const struct yk_ping *with_current)
 {
     const struct yk_peer *peer = yk_peers_find(&context->observer->site.peers, &with_next->node);
-    struct yk_check check = yk_hearing_check(with_next, "");
+    struct yk_check check = yk_ping_check(with_next, "");
 
-    if (with_next->result == YK_HEARS_NO && with_current->result == YK_HEARS_YES && peer != NULL) {
+    if (with_next->result == YK_PING_NO && with_current->result == YK_PING_YES && peer != NULL) {
         check.next[0] = '\0';
         snprintf(check.text, sizeof check.text,
                  "%s at %s has missed round 1: it answers the current key, but not the next one",
                  with_next->node.text, YK_HOST_TEXT(peer));
-    } else if (with_next->result == YK_HEARS_NO) {
+    } else if (with_next->result == YK_PING_NO) {
         check.verdict = YK_CHECK_UNCHECKED;
         snprintf(check.text, sizeof check.text, "%s is unchecked: it answers neither key",
                  with_next->node.text);
@@ -61,35 +61,35 @@ static void swap_keys(struct yk_auth *auth)
     yk_auth_fini(&swapped);
 }
 
-/* `hearings` has room for twice `count`: the silent nodes are asked again with the current key. */
-static void ask_all(struct yk_transmitter *transmitter, struct yk_hearing *hearings, size_t count)
+/* `pings` has room for twice `count`: the silent nodes are asked again with the current key. */
+static void ask_all(struct yk_transmitter *transmitter, struct yk_ping *pings, size_t count)
 {
     size_t silent = 0;
 
     swap_keys(&transmitter->context->access.auth);
-    yk_transmitter_hold_hearings(transmitter, hearings, count);
+    yk_transmitter_ping(transmitter, pings, count);
     swap_keys(&transmitter->context->access.auth);
     for (size_t i = 0; i < count; i++) {
-        if (hearings[i].result == YK_HEARS_NO) {
-            hearings[count + silent++].node = hearings[i].node;
+        if (pings[i].result == YK_PING_NO) {
+            pings[count + silent++].node = pings[i].node;
         }
     }
-    yk_transmitter_hold_hearings(transmitter, hearings + count, silent);
+    yk_transmitter_ping(transmitter, pings + count, silent);
 }
 
-static int report(const struct yk_context *context, const struct yk_hearing *hearings, size_t count,
+static int report(const struct yk_context *context, const struct yk_ping *pings, size_t count,
                   bool json)
 {
-    const struct yk_hearing *again = hearings + count;
+    const struct yk_ping *again = pings + count;
     size_t sums[YK_CHECK_UNCHECKED + 1] = {0};
 
     for (size_t i = 0; i < count; i++) {
-        const struct yk_check check = judge(context, &hearings[i], again);
+        const struct yk_check check = verdict_of(context, &pings[i], again);
 
-        again += hearings[i].result == YK_HEARS_NO;
+        again += pings[i].result == YK_PING_NO;
         sums[check.verdict]++;
         if (json || check.verdict != YK_CHECK_OK) {
-            yk_writer(json)->check(stdout, &hearings[i].node, &check);
+            yk_writer(json)->check(stdout, &pings[i].node, &check);
         }
     }
     if (!json) {
@@ -108,26 +108,26 @@ int yk_next_key_check(struct yk_transmitter *transmitter, struct yk_local *local
     struct yk_context *context = transmitter->context;
     const struct yk_peers *peers = &context->observer->site.peers;
     const struct yk_peer *peer = NULL;
-    struct yk_hearing *hearings;
+    struct yk_ping *pings;
     struct yk_refusal why;
     size_t count = 0;
     int status;
 
     if (!find_nodes(context, local, &why) ||
-        (hearings = yk_new((2 * peers->table.count + 1) * sizeof *hearings, &why)) == NULL) {
+        (pings = yk_new((2 * peers->table.count + 1) * sizeof *pings, &why)) == NULL) {
         yk_print_error("%s", why.text);
         return (int)why.exit;
     }
     while ((peer = yk_peers_next(peers, peer)) != NULL) {
-        hearings[count++].node = peer->entry.id;
+        pings[count++].node = peer->entry.id;
     }
     if (count == 0) {
         yk_print_error("no nodes found");
         yk_context_explain_silence(context);
     }
-    qsort(hearings, count, sizeof *hearings, by_id);
-    ask_all(transmitter, hearings, count);
-    status = report(context, hearings, count, json);
-    free(hearings);
+    qsort(pings, count, sizeof *pings, by_id);
+    ask_all(transmitter, pings, count);
+    status = report(context, pings, count, json);
+    free(pings);
     return status;
 }

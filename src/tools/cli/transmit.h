@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/context.h"
-#include "diagnosis/hearing.h"
+#include "diagnosis/ping.h"
 
 struct yk_transmitter {
     struct yk_context *context;
@@ -31,6 +31,5 @@ void yk_transmitter_send_request(struct yk_transmitter *transmitter, const struc
  * or `until` if that is earlier. */
 yk_time yk_transmitter_ask(struct yk_transmitter *transmitter, const char *const *words,
                            size_t count, yk_time until);
-/* Asks the nodes until each hearing has a result. The caller sets only their `node`. */
-void yk_transmitter_hold_hearings(struct yk_transmitter *transmitter, struct yk_hearing *list,
-                                  size_t count);
+/* Asks the nodes until each ping has a result. The caller sets only their `node`. */
+void yk_transmitter_ping(struct yk_transmitter *transmitter, struct yk_ping *list, size_t count);

@@ -25,7 +25,7 @@ struct run {
     bool may_send;
     struct yk_context *context;
     struct yk_transmitter transmitter;
-    struct yk_check hearing;
+    struct yk_check ping;
     struct yk_local local;
     struct yk_path_facts facts;
     uid_t player; /* the user as whom the consumer's player runs; YK_ANY_USER: unknown */
@@ -80,19 +80,19 @@ static bool settle(struct run *run, const char *word)
 }
 
 /* True while the step "hears" is still to be done, and can be. */
-static bool is_hearing_due(const struct run *run)
+static bool is_ping_due(const struct run *run)
 {
-    return run->may_send && run->facts.hearing == NULL &&
+    return run->may_send && run->facts.ping == NULL &&
            yk_peers_is_live(&run->facts.site->peers, &run->facts.consumer);
 }
 
-static void hold_hearing(struct run *run)
+static void ping_node(struct run *run)
 {
-    struct yk_hearing hearing = {.node = run->facts.consumer};
+    struct yk_ping ping = {.node = run->facts.consumer};
 
-    yk_transmitter_hold_hearings(&run->transmitter, &hearing, 1);
-    run->hearing = yk_hearing_check(&hearing, run->facts.key);
-    run->facts.hearing = &run->hearing;
+    yk_transmitter_ping(&run->transmitter, &ping, 1);
+    run->ping = yk_ping_check(&ping, run->facts.key);
+    run->facts.ping = &run->ping;
 }
 
 /* Without a local agent, a node would count as offline if its one announcement was lost. If no
@@ -122,8 +122,8 @@ static bool listen_for(struct run *run, const char *word, struct yk_refusal *why
     until = run->context->joined + YK_LISTEN_TIME;
     settle(run, word);
     while (yk_now() < until && !knows_enough(run)) {
-        if (run->is_exact && is_hearing_due(run)) {
-            hold_hearing(run);
+        if (run->is_exact && is_ping_due(run)) {
+            ping_node(run);
         } else {
             yk_context_listen(run->context, until, NULL, NULL);
         }
@@ -135,8 +135,8 @@ static bool listen_for(struct run *run, const char *word, struct yk_refusal *why
     if (!run->is_exact) {
         settle(run, word);
     }
-    if (is_hearing_due(run)) {
-        hold_hearing(run);
+    if (is_ping_due(run)) {
+        ping_node(run);
     }
     yk_peers_expire_all(&run->context->observer->site.peers, yk_now());
     if ((consumer = yk_peers_find(&run->facts.site->peers, &run->facts.consumer)) != NULL) {

@@ -1,11 +1,11 @@
-/* lookout.h - listens to a new node's site before `yoke agent --commission` creates its state file:
+/* conflict_check.h - listens to a new node's site before `yoke agent --commission` creates its state file:
  * does a live node have its ID or its stream? Sends nothing. */
 #pragma once
 
 #include "cli/context.h"
 
-struct yk_lookout {
-    void (*say)(const char *line); /* set by the caller; the rest starts as zero */
+struct yk_conflict_check {
+    void (*print)(const char *line); /* set by the caller; the rest starts as zero */
     bool has_listened;
     struct yk_context *context; /* NULL: the site cannot be checked */
     unsigned nodes, sources;    /* that were checked */
@@ -13,10 +13,10 @@ struct yk_lookout {
 };
 
 /* Listens at the first call, with the network and key of `path`. False and `why` on a conflict. */
-bool yk_lookout_admit(struct yk_lookout *lookout, const struct yk_config *config, const char *path,
-                      struct yk_refusal *why);
+bool yk_conflict_check_admit(struct yk_conflict_check *check, const struct yk_config *config,
+                             const char *path, struct yk_refusal *why);
 /* Says what was heard. */
-void yk_lookout_close(struct yk_lookout *lookout);
+void yk_conflict_check_close(struct yk_conflict_check *check);
 
 /* The words for both conflicts with `peer`, which `yoke add` shares. They return false. */
 bool yk_refuse_same_node(struct yk_refusal *why, enum yk_exit exit, const struct yk_peers *peers,

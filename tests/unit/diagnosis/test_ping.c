@@ -2,7 +2,7 @@
 
 #include "core/node/rng.h"
 #include "core/wire/node_event.h"
-#include "diagnosis/hearing.h"
+#include "diagnosis/ping.h"
 #include "lib/suite.h"
 #include "unit/cli_rig.h"
 
@@ -19,7 +19,7 @@ struct world {
     struct yk_rng rng;
     unsigned frames, requested;
     yk_time now, announced_at, due, request_at;
-    struct yk_hearing hearing;
+    struct yk_ping ping;
 };
 
 static bool arrives(struct world *world)
@@ -56,7 +56,7 @@ static void announce(struct world *world)
     world->due = world->now + interval(world);
     frame.ts_ms = (int64_t)(world->now / YK_MS);
     if (!world->is_dead && arrives(world)) {
-        yk_hearing_receive(&world->hearing, &frame, world->now);
+        yk_ping_receive(&world->ping, &frame, world->now);
     }
 }
 
@@ -66,8 +66,8 @@ static void ask(struct world *world)
     uint8_t detail[YK_FRAME_MAX];
 
     if (world->has_rival) {
-        frame.as.evt.detail = yk_node_event_write(&world->hearing.node, NULL, detail);
-        yk_hearing_receive(&world->hearing, &frame, world->now);
+        frame.as.evt.detail = yk_node_event_write(&world->ping.node, NULL, detail);
+        yk_ping_receive(&world->ping, &frame, world->now);
         on_request(world);
     }
     if (!world->is_deaf && arrives(world)) {
@@ -75,7 +75,7 @@ static void ask(struct world *world)
     }
 }
 
-/* Returns the world as it is when the hearing has its result. */
+/* Returns the world as it is when the ping has its result. */
 static struct world run(struct world world, unsigned seed)
 {
     struct yk_frame frame = cli_consumer("tv", "TV", YK_STATE_IDLE, NULL, 0, "");
@@ -89,11 +89,11 @@ static struct world run(struct world world, unsigned seed)
     world.due = world.now + yk_rng_between(&world.rng, 0, interval(&world));
     world.announced_at = world.now - yk_rng_between(&world.rng, 0, 1000 * YK_MS);
     world.requested = world.is_at_limit ? 5 : 0;
-    world.hearing.node = cli_id("tv");
-    yk_hearing_begin(&world.hearing, &rig.observer.site.peers, world.now);
+    world.ping.node = cli_id("tv");
+    yk_ping_begin(&world.ping, &rig.observer.site.peers, world.now);
     cli_rig_fini(&rig);
-    for (; world.hearing.result == YK_HEARS_ASKING; world.now += YK_MS) {
-        if (yk_hearing_ask(&world.hearing, world.now)) {
+    for (; world.ping.result == YK_PING_ASKING; world.now += YK_MS) {
+        if (yk_ping_ask(&world.ping, world.now)) {
             ask(&world);
         }
         if (world.now == world.request_at) {
@@ -107,19 +107,19 @@ static struct world run(struct world world, unsigned seed)
 }
 
 /* Every seed has this result, within this time. */
-static void expect(struct world world, enum yk_hears result, yk_time limit)
+static void expect(struct world world, enum yk_ping_result result, yk_time limit)
 {
     for (unsigned seed = 1; seed <= SEEDS; seed++) {
         struct world after = run(world, seed);
 
-        ck_assert_msg(after.hearing.result == result, "seed %u: %d", seed, after.hearing.result);
-        ck_assert_uint_le(after.now - after.hearing.began, limit);
+        ck_assert_msg(after.ping.result == result, "seed %u: %d", seed, after.ping.result);
+        ck_assert_uint_le(after.now - after.ping.began, limit);
     }
 }
 
 START_TEST(a_healthy_node_is_proved_at_once)
 {
-    expect((struct world){0}, YK_HEARS_YES, 1200 * YK_MS);
+    expect((struct world){0}, YK_PING_YES, 1200 * YK_MS);
 }
 END_TEST
 
@@ -127,7 +127,7 @@ START_TEST(the_time_is_that_of_the_network)
 {
     struct world after = run((struct world){.latency = 120 * YK_MS}, 1);
 
-    ck_assert_str_eq(yk_hearing_check(&after.hearing, "").text,
+    ck_assert_str_eq(yk_ping_check(&after.ping, "").text,
                      "tv hears this host: it answered in 120.0 ms");
 }
 END_TEST
@@ -135,9 +135,9 @@ END_TEST
 START_TEST(neither_the_limit_nor_a_lost_frame_is_silence)
 {
     for (unsigned lost = 0; lost <= 8; lost++) {
-        expect((struct world){.lost_frame = lost}, YK_HEARS_YES, 6 * YK_SECOND);
+        expect((struct world){.lost_frame = lost}, YK_PING_YES, 6 * YK_SECOND);
     }
-    expect((struct world){.is_at_limit = true}, YK_HEARS_YES, 6 * YK_SECOND);
+    expect((struct world){.is_at_limit = true}, YK_PING_YES, 6 * YK_SECOND);
 }
 END_TEST
 
@@ -148,8 +148,8 @@ START_TEST(a_lossy_network_fails_no_node)
     for (unsigned seed = 1; seed <= 10 * SEEDS; seed++) {
         struct world after = run((struct world){.loss_percent = 10, .is_at_limit = seed % 2}, seed);
 
-        ck_assert_int_ne(after.hearing.result, YK_HEARS_NO);
-        proved += after.hearing.result == YK_HEARS_YES;
+        ck_assert_int_ne(after.ping.result, YK_PING_NO);
+        proved += after.ping.result == YK_PING_YES;
     }
     ck_assert_uint_gt(proved, 9 * SEEDS);
 }
@@ -157,8 +157,8 @@ END_TEST
 
 START_TEST(regular_announcements_are_no_answers)
 {
-    expect((struct world){.is_deaf = true}, YK_HEARS_NO, 11 * YK_SECOND);
-    expect((struct world){.is_deaf = true, .rhythm = 1500 * YK_MS}, YK_HEARS_NO, 11 * YK_SECOND);
+    expect((struct world){.is_deaf = true}, YK_PING_NO, 11 * YK_SECOND);
+    expect((struct world){.is_deaf = true, .rhythm = 1500 * YK_MS}, YK_PING_NO, 11 * YK_SECOND);
 }
 END_TEST
 
@@ -168,7 +168,7 @@ START_TEST(no_rhythm_of_early_announcements_is_an_answer)
         for (unsigned seed = 1; seed <= 10; seed++) {
             struct world after = run((struct world){.is_deaf = true, .rhythm = rhythm}, seed);
 
-            ck_assert_int_eq(after.hearing.result, YK_HEARS_UNCLEAR);
+            ck_assert_int_eq(after.ping.result, YK_PING_UNCLEAR);
         }
     }
 }
@@ -176,14 +176,14 @@ END_TEST
 
 START_TEST(answers_to_another_tool_prove_nothing)
 {
-    expect((struct world){.is_deaf = true, .has_rival = true}, YK_HEARS_UNCLEAR, 11 * YK_SECOND);
+    expect((struct world){.is_deaf = true, .has_rival = true}, YK_PING_UNCLEAR, 11 * YK_SECOND);
 }
 END_TEST
 
 START_TEST(a_dead_node_and_another_implementation_are_not_judged)
 {
-    expect((struct world){.is_dead = true}, YK_HEARS_UNCLEAR, 3 * YK_SECOND);
-    expect((struct world){.is_foreign = true, .is_deaf = true}, YK_HEARS_FOREIGN, 0);
+    expect((struct world){.is_dead = true}, YK_PING_UNCLEAR, 3 * YK_SECOND);
+    expect((struct world){.is_foreign = true, .is_deaf = true}, YK_PING_FOREIGN, 0);
 }
 END_TEST
 
@@ -200,5 +200,5 @@ int main(void)
         a_dead_node_and_another_implementation_are_not_judged,
         NULL,
     };
-    return suite_main("hearing", tests);
+    return suite_main("ping", tests);
 }

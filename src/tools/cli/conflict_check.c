@@ -1,4 +1,4 @@
-#include "cli/lookout.h"
+#include "cli/conflict_check.h"
 
 #include <stdio.h>
 
@@ -25,17 +25,17 @@ bool yk_refuse_same_stream(struct yk_refusal *why, enum yk_exit exit, const stru
                      yk_label(label, peers, &peer->entry.id), YK_HOST_TEXT(peer), remedy);
 }
 
-static void say_unchecked(const struct yk_lookout *lookout, const char *cause)
+static void print_unchecked(const struct yk_conflict_check *check, const char *cause)
 {
     char line[YK_REFUSAL_MAX] = "not checked against the site";
 
     yk_append(line, sizeof line, ": ", "%s", cause);
-    lookout->say(line);
+    check->print(line);
 }
 
 /* This host's agents are not asked: for some seconds, they take a dead node for live, which would
  * block its replacement. */
-static void listen_to_site(struct yk_lookout *lookout, const char *path)
+static void listen_to_site(struct yk_conflict_check *check, const char *path)
 {
     const struct yk_options options = {.config = path, .may_lack_key = true};
     struct yk_refusal why;
@@ -43,10 +43,10 @@ static void listen_to_site(struct yk_lookout *lookout, const char *path)
 
     if (context != NULL && yk_context_join(context, &why)) {
         yk_context_listen_until(context, context->joined + YK_LISTEN_DEFAULT);
-        lookout->context = context;
+        check->context = context;
         return;
     }
-    say_unchecked(lookout, why.text);
+    print_unchecked(check, why.text);
     if (context != NULL) {
         yk_context_close(context);
     }
@@ -72,28 +72,28 @@ static bool check_conflicts(const struct yk_peers *peers, const struct yk_config
                                  "that source if this one replaces it");
 }
 
-bool yk_lookout_admit(struct yk_lookout *lookout, const struct yk_config *config, const char *path,
-                      struct yk_refusal *why)
+bool yk_conflict_check_admit(struct yk_conflict_check *check, const struct yk_config *config,
+                             const char *path, struct yk_refusal *why)
 {
-    if (!lookout->has_listened) {
-        lookout->has_listened = true;
-        listen_to_site(lookout, path);
+    if (!check->has_listened) {
+        check->has_listened = true;
+        listen_to_site(check, path);
     }
-    lookout->nodes++;
-    lookout->sources += config->media_size > 0;
-    if (lookout->context != NULL &&
-        !check_conflicts(&lookout->context->observer->site.peers, config, why)) {
-        lookout->has_refused = true;
+    check->nodes++;
+    check->sources += config->media_size > 0;
+    if (check->context != NULL &&
+        !check_conflicts(&check->context->observer->site.peers, config, why)) {
+        check->has_refused = true;
         return yk_config_refuse_in(path, why);
     }
     return true;
 }
 
-static void sum_up(const struct yk_lookout *lookout)
+static void sum_up(const struct yk_conflict_check *check)
 {
     static const char *const free_things[2][2] = {{"ID is", "ID and the stream are"},
                                                   {"IDs are", "IDs and streams are"}};
-    const struct yk_site *site = &lookout->context->observer->site;
+    const struct yk_site *site = &check->context->observer->site;
     const struct yk_refused *other_key = yk_site_next_refused(site, YK_REFUSED_KEY, NULL, yk_now());
     const struct yk_refused *ahead = yk_site_next_refused(site, YK_REFUSED_AHEAD, NULL, yk_now());
     const unsigned heard = site->peers.live_count;
@@ -101,9 +101,9 @@ static void sum_up(const struct yk_lookout *lookout)
 
     if (heard > 0) {
         snprintf(line, sizeof line, "%u node%s heard; the %s free", heard, heard == 1 ? "" : "s",
-                 free_things[lookout->nodes > 1][lookout->sources > 0]);
+                 free_things[check->nodes > 1][check->sources > 0]);
     } else if (ahead != NULL) {
-        say_unchecked(lookout, yk_refused_text(line, site, ahead));
+        print_unchecked(check, yk_refused_text(line, site, ahead));
         return;
     } else if (other_key != NULL) {
         snprintf(line, sizeof line,
@@ -111,18 +111,18 @@ static void sum_up(const struct yk_lookout *lookout)
                  "\"yoke invite\" on %s and \"yoke join\" here",
                  YK_SENDER_TEXT(other_key->from));
     } else {
-        snprintf(line, sizeof line, "no nodes heard at %s", yk_context_network(lookout->context));
+        snprintf(line, sizeof line, "no nodes heard at %s", yk_context_network(check->context));
     }
-    lookout->say(line);
+    check->print(line);
 }
 
-void yk_lookout_close(struct yk_lookout *lookout)
+void yk_conflict_check_close(struct yk_conflict_check *check)
 {
-    if (lookout->context == NULL) {
+    if (check->context == NULL) {
         return;
     }
-    if (!lookout->has_refused) {
-        sum_up(lookout);
+    if (!check->has_refused) {
+        sum_up(check);
     }
-    yk_context_close(lookout->context);
+    yk_context_close(check->context);
 }

@@ -1,0 +1,42 @@
+/* ping.h - finds out whether a node hears this host, from how it answers `announce` requests
+ * (docs/protocol.md#announce). No I/O, no clock: the caller sends the requests. */
+#pragma once
+
+#include "diagnosis/path.h"
+
+enum yk_ping_result {
+    YK_PING_ASKING, /* not known yet */
+    YK_PING_YES,
+    YK_PING_NO,
+    /* The others prove nothing. */
+    YK_PING_OFFLINE,
+    YK_PING_FOREIGN, /* another implementation need not answer */
+    YK_PING_RELAYED, /* no answer, but a relay need not pass the request on */
+    YK_PING_UNCLEAR, /* frames were lost, or the node announces itself early for other reasons */
+    YK_PING_NOT_SENT
+};
+
+struct yk_ping {
+    struct yk_id node;
+    enum yk_ping_result result;
+    yk_time delay;  /* of the answer, with YK_PING_YES */
+    int send_error; /* an errno, with YK_PING_NOT_SENT */
+    yk_time due;    /* when yk_ping_ask is needed next, and after each frame */
+    /* Only ping.c uses the rest. */
+    bool is_relayed;
+    bool is_contested; /* another tool has asked since the last announcement */
+    yk_time began, asked_at;
+    int64_t announced_ms; /* by the node's clock; 0: no announcement yet */
+    unsigned requests;    /* since that announcement */
+    unsigned answers;     /* to consecutive requests */
+    unsigned silences;    /* consecutive regular intervals in which every request was ignored */
+};
+
+/* Starts afresh with `ping->node`. */
+void yk_ping_begin(struct yk_ping *ping, const struct yk_peers *peers, yk_time now);
+/* True when a request is to be sent now. Gives up after 6 s, or 11 s if the node ignores them. */
+bool yk_ping_ask(struct yk_ping *ping, yk_time now);
+/* Takes each accepted frame, except the caller's own. */
+void yk_ping_receive(struct yk_ping *ping, const struct yk_frame *frame, yk_time now);
+/* The result as a step of `yoke why`. `key` is the fingerprint of the key that signed the requests. */
+struct yk_check yk_ping_check(const struct yk_ping *ping, const char *key);
