@@ -46,7 +46,7 @@ def test_a_cloned_configuration_is_refused_and_nothing_is_sent(lab):
     refused(
         case.encoder(lab, "enc-2", start=False),
         f"enc: already uses the same stream at {enc.host.address}",
-        "choose another group",
+        "choose another stream",
     )
     other = case.encoder(lab, "enc-3", media={**case.MEDIA, "group": "239.10.0.6"}, start=False)
     admitted(other, "2 nodes heard; the ID and the stream are free")
@@ -68,7 +68,7 @@ def test_another_program_of_a_multiplex_is_no_conflict(lab):
 def test_a_lost_state_file_and_a_dead_host_are_replaced(lab):
     enc = case.encoder(lab)
     enc.state_file.unlink()
-    admitted(enc, "1 node heard")  # while it runs
+    admitted(enc, "an agent of this host already runs with this ID")
 
     spare = copy_of(lab, enc, "spare")
     neighbour = case.decoder(lab, host=spare.host)
@@ -82,7 +82,7 @@ def test_another_key_is_a_warning_and_no_conflict(lab):
     stranger = copy_of(lab, dec, "stranger")
     stranger.config["psk_file"] = str(agent.key_file(lab.agent_dir, b"the key of another site\n", "other.psk"))
     stranger.write_config()
-    admitted(stranger, "warning", "none with this key", "yoke join", dec.host.address)
+    admitted(stranger, "warning", "none that shares this node's key", "yoke join", dec.host.address)
 
     case.decoder(lab, "neighbour", more={"psk_file": stranger.config["psk_file"]})
     stranger.state_file.unlink()
@@ -91,7 +91,8 @@ def test_another_key_is_a_warning_and_no_conflict(lab):
 
 def test_what_cannot_be_checked_is_commissioned(lab):
     admitted(case.decoder(lab, "first", start=False), "no nodes heard")
-    admitted(case.decoder(lab, "unplugged", start=False, interface="eth7"), "not checked", "eth7")
+    said = admitted(case.decoder(lab, "unplugged", start=False, interface="eth7"), "not checked", "eth7")
+    true("--interface" not in said, f"advice for another command: {said}")
     hidden = {"psk_file": "/run/credentials/yoke-agent@hidden.service/site.psk"}
     admitted(case.decoder(lab, "hidden", start=False, more=hidden), "not checked", hidden["psk_file"])
 

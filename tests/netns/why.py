@@ -189,13 +189,15 @@ def test_both_agents_of_one_id_name_each_other(lab):
         true("clock" not in one.process.log(), "a twin is no trouble of the clock")
 
 
-def test_nobody_at_all_exits_69_and_sends_nothing(lab):
+def test_nobody_at_all_exits_69_and_sends_only_requests(lab):
     host = lab.host("alone")
     observer = case.observe(lab)
     key = case.offline(lab).key_file
     done = exits(agent.yoke(host, "why", "dec", "--psk-file", key, "--interface", "eth0"), 69, "why")
     true("no nodes found" in done.err, done.err)
-    equal([h for h in observer.heard if h.source[0] == host.address], [], "frames it sent")
+    observer.catch_up()
+    sent = [h.frame["body"] for h in observer.heard if h.source[0] == host.address]
+    equal(sent, [{"event": "announce", "detail": {"node": "dec"}}] * 5, "frames it sent")
 
 
 def test_an_unknown_name_gets_the_nearest(lab):

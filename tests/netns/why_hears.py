@@ -52,6 +52,12 @@ def test_screens_and_sources_answer_from_any_host(lab):
             true(step["text"].startswith(f"{node} hears this host: it answered in "), step)
 
 
+def test_an_agent_on_the_loopback_interface_answers(lab):
+    host = lab.host("desktop")
+    for node in (case.decoder(lab, host=host, interface="lo"), case.encoder(lab, host=host, interface="lo")):
+        equal(hears(node.yoke, node.id)[0]["verdict"], "ok", node.id)
+
+
 def test_a_filter_in_each_direction(lab):
     enc, dec, laptop = case.encoder(lab), case.decoder(lab), lab.host("laptop")
     case.wait_both(enc, dec)
@@ -176,5 +182,19 @@ def test_the_next_key_names_the_hosts_that_missed_the_first_round(lab):
     late.process.signal(signal.SIGHUP)
     late.process.wait_log("configuration reloaded")
     deaf.host.ignore(None)
-    true("0 missed" in exits(late.yoke(verb, *options), 0, "after the round").out, "the summary")
+    true("0 missed" in exits(late.yoke(verb, *options), 69, "with unchecked nodes").out, "the summary")
     case.refused(enc.yoke(verb, "late", *options), 64, "--next-key")
+
+
+def test_the_next_key_passes_only_between_the_first_two_rounds(lab):
+    old, new = str(agent.key_file(lab.agent_dir)), str(agent.key_file(lab.agent_dir, b"the next key\n", "next.psk"))
+    enc, dec = case.encoder(lab, more={"psk_file_next": new}), case.decoder(lab, more={"psk_file_next": new})
+    case.wait_both(enc, dec)
+    said = wait_for("all accept", lambda: (done := enc.yoke("why", "--next-key")).exit == 0 and done.out)
+    true(said.endswith(": 2 accepted, 0 missed, 0 unchecked\n") and said.count("\n") == 1, said)
+
+    enc.config.update(psk_file=new, psk_file_next=old)
+    enc.write_config()
+    enc.process.signal(signal.SIGHUP)
+    enc.process.wait_log("configuration reloaded")
+    case.refused(enc.yoke("why", "--next-key"), 78, "dec signs with", "round 2 has begun")

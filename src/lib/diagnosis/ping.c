@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/refusal.h"
 #include "core/wire/node_event.h"
 
 /* An answer is an ordinary announcement, so only its time can tell. A node also announces itself
@@ -18,7 +19,15 @@ static const yk_time pauses[ANSWERS] = {260 * YK_MS, 600 * YK_MS};
  * less likely than one in 100,000, at a loss of 10 %. */
 #define SILENCES 3
 #define REQUESTS_PER_SILENCE 4
+#define LOOPBACK_NETWORK 127
 #define TIMEOUT (5300 * YK_MS) /* 6 s, less the longest wait between two requests */
+
+/* Both members are yoke's own, like the request. On the loopback interface, there is no `address`. */
+static bool is_yoke_agent(const struct yk_peer *node)
+{
+    return node->traits.address.ip[0] != 0 ||
+           (node->source.address.ip[0] == LOOPBACK_NETWORK && node->traits.can != 0);
+}
 
 void yk_ping_begin(struct yk_ping *ping, const struct yk_peers *peers, yk_time now)
 {
@@ -27,7 +36,7 @@ void yk_ping_begin(struct yk_ping *ping, const struct yk_peers *peers, yk_time n
     *ping = (struct yk_ping){.node = ping->node, .began = now, .due = now};
     if (node == NULL || node->presence != YK_PRESENCE_LIVE) {
         ping->result = YK_PING_OFFLINE;
-    } else if (node->traits.address.ip[0] == 0) { /* this trait is yoke's own, like the request */
+    } else if (!is_yoke_agent(node)) {
         ping->result = YK_PING_FOREIGN;
     } else {
         ping->is_relayed = yk_peer_place(node).network != YK_OWN_NETWORK;
@@ -45,7 +54,7 @@ static yk_time timeout_of(const struct yk_ping *ping)
 bool yk_ping_ask(struct yk_ping *ping, yk_time now)
 {
     if (ping->result == YK_PING_ASKING && now >= ping->began + timeout_of(ping)) {
-        ping->result = YK_PING_UNCLEAR;
+        ping->result = ping->announced_ms == 0 ? YK_PING_OFFLINE : YK_PING_UNCLEAR;
     }
     if (ping->result != YK_PING_ASKING || now < ping->due) {
         return false;
@@ -100,18 +109,25 @@ void yk_ping_receive(struct yk_ping *ping, const struct yk_frame *frame, yk_time
     }
 }
 
-struct yk_check yk_ping_check(const struct yk_ping *ping, const char *key)
+void yk_ping_add_doubt(struct yk_check *check, const struct yk_ping *ping)
 {
-    static const char *const unproven[] = {
-        [YK_PING_OFFLINE] = "it is offline",
+    static const char *const doubts[] = {
+        [YK_PING_OFFLINE] = "nothing was received from it, so it may be offline",
         [YK_PING_FOREIGN] = "it may be another implementation, which need not answer",
         [YK_PING_RELAYED] = "it does not answer, but relays may not pass the request on",
-        [YK_PING_UNCLEAR] = "no clear answer was received; try again",
+        [YK_PING_UNCLEAR] = "no clear answer, as when another command asks it too; try again",
         [YK_PING_NOT_SENT] = "this host cannot send: "};
+
+    assert(doubts[ping->result] != NULL);
+    yk_append(check->text, sizeof check->text, ": ", "%s%s", doubts[ping->result],
+              ping->send_error != 0 ? strerror(ping->send_error) : "");
+}
+
+struct yk_check yk_ping_check(const struct yk_ping *ping, const char *key)
+{
     struct yk_check check = {.name = "hears", .verdict = YK_CHECK_UNCHECKED};
     const char *node = ping->node.text;
 
-    assert(ping->result != YK_PING_ASKING);
     if (ping->result == YK_PING_YES) {
         check.verdict = YK_CHECK_OK;
         snprintf(check.text, sizeof check.text, "%s hears this host: it answered in %.1f ms", node,
@@ -121,13 +137,12 @@ struct yk_check yk_ping_check(const struct yk_ping *ping, const char *key)
         snprintf(check.text, sizeof check.text,
                  "%s does not hear this host: it keeps announcing itself, but never answers", node);
         snprintf(check.next, sizeof check.next,
-                 "look for a firewall or a network filter in that direction, and check this host's "
-                 "clock%s%s",
+                 "look for a firewall or a network filter from this host to the node; then check "
+                 "this host's clock%s%s",
                  key[0] != '\0' ? ", and that the node has the key " : "", key);
     } else {
-        snprintf(check.text, sizeof check.text, "not checked whether %s hears this host: %s%s",
-                 node, unproven[ping->result],
-                 ping->send_error != 0 ? strerror(ping->send_error) : "");
+        snprintf(check.text, sizeof check.text, "not checked whether %s hears this host", node);
+        yk_ping_add_doubt(&check, ping);
     }
     return check;
 }

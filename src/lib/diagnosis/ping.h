@@ -38,5 +38,7 @@ void yk_ping_begin(struct yk_ping *ping, const struct yk_peers *peers, yk_time n
 bool yk_ping_ask(struct yk_ping *ping, yk_time now);
 /* Takes each accepted frame, except the caller's own. */
 void yk_ping_receive(struct yk_ping *ping, const struct yk_frame *frame, yk_time now);
+/* Appends to the check's text why the result proves nothing. */
+void yk_ping_add_doubt(struct yk_check *check, const struct yk_ping *ping);
 /* The result as a step of `yoke why`. `key` is the fingerprint of the key that signed the requests. */
 struct yk_check yk_ping_check(const struct yk_ping *ping, const char *key);

@@ -8,21 +8,21 @@
 #include "diagnosis/trouble.h"
 
 bool yk_refuse_same_node(struct yk_refusal *why, enum yk_exit exit, const struct yk_peers *peers,
-                         const struct yk_peer *peer, const char *remedy)
+                         const struct yk_peer *peer, const char *choice)
 {
     char label[YK_LABEL_MAX];
 
-    return yk_refuse(why, exit, "%s: node already exists at %s; %s",
-                     yk_label(label, peers, &peer->entry.id), YK_HOST_TEXT(peer), remedy);
+    return yk_refuse(why, exit, "%s: node already exists at %s; choose another %s",
+                     yk_label(label, peers, &peer->entry.id), YK_HOST_TEXT(peer), choice);
 }
 
 bool yk_refuse_same_stream(struct yk_refusal *why, enum yk_exit exit, const struct yk_peers *peers,
-                           const struct yk_peer *peer, const char *remedy)
+                           const struct yk_peer *peer, const char *choice)
 {
     char label[YK_LABEL_MAX];
 
-    return yk_refuse(why, exit, "%s: already uses the same stream at %s; %s",
-                     yk_label(label, peers, &peer->entry.id), YK_HOST_TEXT(peer), remedy);
+    return yk_refuse(why, exit, "%s: already uses the same stream at %s; choose another %s",
+                     yk_label(label, peers, &peer->entry.id), YK_HOST_TEXT(peer), choice);
 }
 
 static void print_unchecked(const struct yk_conflict_check *check, const char *cause)
@@ -46,6 +46,7 @@ static void listen_to_site(struct yk_conflict_check *check, const char *path)
         check->context = context;
         return;
     }
+    why.text[why.cause + why.cause_size] = '\0'; /* the remedy is for another command */
     print_unchecked(check, why.text);
     if (context != NULL) {
         yk_context_close(context);
@@ -60,7 +61,7 @@ static bool check_conflicts(const struct yk_peers *peers, const struct yk_config
     /* On this host, it is the node itself, whose state file was lost while it ran. */
     if (yk_peers_is_live(peers, &config->id) && !yk_is_on_this_host(self)) {
         return yk_refuse_same_node(why, YK_EXIT_CONFIG, peers, self,
-                                   "choose another ID, or stop that node if this one replaces it");
+                                   "ID, or stop that node if this one replaces it");
     }
     if (config->media_size > 0) {
         other = yk_peers_with_media(peers, (struct yk_slice){config->media, config->media_size},
@@ -68,8 +69,7 @@ static bool check_conflicts(const struct yk_peers *peers, const struct yk_config
     }
     return other == NULL ||
            yk_refuse_same_stream(why, YK_EXIT_CONFIG, peers, other,
-                                 "choose another group, channel or program in \"media\", or stop "
-                                 "that source if this one replaces it");
+                                 "stream in \"media\", or stop that source if this one replaces it");
 }
 
 bool yk_conflict_check_admit(struct yk_conflict_check *check, const struct yk_config *config,
@@ -81,8 +81,14 @@ bool yk_conflict_check_admit(struct yk_conflict_check *check, const struct yk_co
     }
     check->nodes++;
     check->sources += config->media_size > 0;
-    if (check->context != NULL &&
-        !check_conflicts(&check->context->observer->site.peers, config, why)) {
+    if (check->context == NULL) {
+        return true;
+    }
+
+    const struct yk_peers *peers = &check->context->observer->site.peers;
+
+    check->is_running_here = check->is_running_here || yk_peers_is_live(peers, &config->id);
+    if (!check_conflicts(peers, config, why)) {
         check->has_refused = true;
         return yk_config_refuse_in(path, why);
     }
@@ -99,7 +105,9 @@ static void sum_up(const struct yk_conflict_check *check)
     const unsigned heard = site->peers.live_count;
     char line[YK_REFUSAL_MAX];
 
-    if (heard > 0) {
+    if (check->is_running_here) {
+        snprintf(line, sizeof line, "warning: an agent of this host already runs with this ID");
+    } else if (heard > 0) {
         snprintf(line, sizeof line, "%u node%s heard; the %s free", heard, heard == 1 ? "" : "s",
                  free_things[check->nodes > 1][check->sources > 0]);
     } else if (ahead != NULL) {
@@ -107,8 +115,8 @@ static void sum_up(const struct yk_conflict_check *check)
         return;
     } else if (other_key != NULL) {
         snprintf(line, sizeof line,
-                 "warning: nodes were heard, but none with this key; to belong to their site, run "
-                 "\"yoke invite\" on %s and \"yoke join\" here",
+                 "warning: nodes were heard, as at %s, but none that shares this node's key; if it "
+                 "belongs to their site, get the site's key with \"yoke join\"",
                  YK_SENDER_TEXT(other_key->from));
     } else {
         snprintf(line, sizeof line, "no nodes heard at %s", yk_context_network(check->context));

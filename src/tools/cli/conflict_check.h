@@ -9,7 +9,7 @@ struct yk_conflict_check {
     bool has_listened;
     struct yk_context *context; /* NULL: the site cannot be checked */
     unsigned nodes, sources;    /* that were checked */
-    bool has_refused;
+    bool has_refused, is_running_here;
 };
 
 /* Listens at the first call, with the network and key of `path`. False and `why` on a conflict. */
@@ -18,8 +18,9 @@ bool yk_conflict_check_admit(struct yk_conflict_check *check, const struct yk_co
 /* Says what was heard. */
 void yk_conflict_check_close(struct yk_conflict_check *check);
 
-/* The words for both conflicts with `peer`, which `yoke add` shares. They return false. */
+/* The words for both conflicts with `peer`, which `yoke add` shares. `choice` follows "choose another".
+ * They return false. */
 bool yk_refuse_same_node(struct yk_refusal *why, enum yk_exit exit, const struct yk_peers *peers,
-                         const struct yk_peer *peer, const char *remedy);
+                         const struct yk_peer *peer, const char *choice);
 bool yk_refuse_same_stream(struct yk_refusal *why, enum yk_exit exit, const struct yk_peers *peers,
-                           const struct yk_peer *peer, const char *remedy);
+                           const struct yk_peer *peer, const char *choice);

@@ -1,6 +1,7 @@
 #include "cli/next_key.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/natural.h"
 #include "cli/writer.h"
@@ -22,6 +23,7 @@ static bool find_nodes(struct yk_context *context, struct yk_local *local, struc
                          "--next-key: this command has no next key; run it as root on a host that "
                          "has \"psk_file_next\" (see docs/operate/key-rotation.md)");
     }
+    yk_progress("asking all nodes; this takes up to 30 s, and longer if many do not answer");
     yk_local_learn(local, context);
     if (!yk_context_join(context, why)) {
         return false;
@@ -32,22 +34,44 @@ static bool find_nodes(struct yk_context *context, struct yk_local *local, struc
     return true;
 }
 
+/* Round 2 swaps the files, after which this host's next key may be the old one. */
+static bool check_round(const struct yk_context *context, struct yk_refusal *why)
+{
+    const char *next = context->access.auth.next.fingerprint;
+    const struct yk_peer *peer = NULL;
+
+    while ((peer = yk_peers_next_live(&context->observer->site.peers, peer)) != NULL) {
+        if (strcmp(peer->key, next) == 0) {
+            return yk_refuse(why, YK_EXIT_CONFIG,
+                             "--next-key: %s signs with the key %s, so round 2 has begun; finish "
+                             "that round on every host, and check it with yoke list",
+                             peer->entry.id.text, next);
+        }
+    }
+    return true;
+}
+
 /* Only a node that answers the current key is proved to lack the next one. */
 static struct yk_check verdict_of(const struct yk_context *context, const struct yk_ping *with_next,
                                   const struct yk_ping *with_current)
 {
     const struct yk_peer *peer = yk_peers_find(&context->observer->site.peers, &with_next->node);
-    struct yk_check check = yk_ping_check(with_next, "");
+    struct yk_check check = {.name = "next-key", .verdict = YK_CHECK_UNCHECKED};
+    const char *finding = "is unchecked";
 
-    if (with_next->result == YK_PING_NO && with_current->result == YK_PING_YES && peer != NULL) {
-        check.next[0] = '\0';
-        snprintf(check.text, sizeof check.text,
-                 "%s at %s has missed round 1: it answers the current key, but not the next one",
-                 with_next->node.text, YK_HOST_TEXT(peer));
+    if (with_next->result == YK_PING_YES) {
+        check.verdict = YK_CHECK_OK;
+        finding = "accepts it";
+    } else if (with_next->result == YK_PING_NO && with_current->result == YK_PING_YES) {
+        check.verdict = YK_CHECK_BROKEN;
+        finding = "has missed round 1: it answers only the current key";
     } else if (with_next->result == YK_PING_NO) {
-        check.verdict = YK_CHECK_UNCHECKED;
-        snprintf(check.text, sizeof check.text, "%s is unchecked: it answers neither key",
-                 with_next->node.text);
+        finding = "is unchecked: it has answered neither key";
+    }
+    snprintf(check.text, sizeof check.text, "%s at %s %s", with_next->node.text,
+             peer != NULL ? YK_HOST_TEXT(peer) : "an unknown address", finding);
+    if (with_next->result != YK_PING_YES && with_next->result != YK_PING_NO) {
+        yk_ping_add_doubt(&check, with_next);
     }
     return check;
 }
@@ -100,7 +124,7 @@ static int report(const struct yk_context *context, const struct yk_ping *pings,
     if (sums[YK_CHECK_BROKEN] > 0) {
         return YK_EXIT_NO;
     }
-    return sums[YK_CHECK_OK] > 0 ? YK_EXIT_OK : YK_EXIT_UNANSWERED;
+    return count > 0 && sums[YK_CHECK_OK] == count ? YK_EXIT_OK : YK_EXIT_UNANSWERED;
 }
 
 int yk_next_key_check(struct yk_transmitter *transmitter, struct yk_local *local, bool json)
@@ -113,7 +137,7 @@ int yk_next_key_check(struct yk_transmitter *transmitter, struct yk_local *local
     size_t count = 0;
     int status;
 
-    if (!find_nodes(context, local, &why) ||
+    if (!find_nodes(context, local, &why) || !check_round(context, &why) ||
         (pings = yk_new((2 * peers->table.count + 1) * sizeof *pings, &why)) == NULL) {
         yk_print_error("%s", why.text);
         return (int)why.exit;

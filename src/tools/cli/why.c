@@ -232,8 +232,7 @@ static void print_source_findings(const struct run *run)
     }
 }
 
-/* No announcement has the output of a user's program, but an agent of this host does. `yoke report`
- * cuts a line after "command printed". */
+/* No announcement has the output of a user's program, but an agent of this host does. */
 static void add_last_line(struct run *run)
 {
     const struct yk_id *node = &run->checks.verdict.node;
@@ -353,7 +352,7 @@ const struct yk_verb yk_verb_why = {
     .exit_statuses = "  0   no check failed\n"
                      "  1   a check failed\n"
                      "  64  invalid command line, or no node or several have this name\n"
-                     "  69  no nodes were found, or --next-key could check none\n"
+                     "  69  no nodes were found, or --next-key could not check all\n"
                      "  70  internal error, or cannot write to standard output\n"
                      "  77  a configuration or key file has unsafe permissions or ownership\n"
                      "  78  configuration, key or network error\n",

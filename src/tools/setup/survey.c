@@ -277,7 +277,7 @@ static bool check_names(const struct yk_peers *peers, const struct yk_peer *self
 
         if (peer != self && (has_id || is_called(peer, name))) {
             return yk_refuse_same_node(why, YK_EXIT_CANNOT_MAKE, peers, peer,
-                                       has_id ? "choose another ID" : "choose another --name") ||
+                                       has_id ? "ID" : "--name") ||
                    yk_blame(why, YK_REFUSED_CONFLICT, has_id ? "ID" : "--name");
         }
     }
@@ -301,7 +301,7 @@ static bool check_media(const struct yk_peers *peers, const struct yk_peer *self
     free(media);
     return peer == NULL ||
            yk_refuse_same_stream(why, YK_EXIT_CANNOT_MAKE, peers, peer,
-                                 "choose another group, channel or --program") ||
+                                 "group, channel or --program") ||
            yk_blame(why, YK_REFUSED_CONFLICT, peer->stream.port != 0 ? "--stream" : NULL);
 }
 

@@ -182,7 +182,7 @@ END_TEST
 
 START_TEST(a_dead_node_and_another_implementation_are_not_judged)
 {
-    expect((struct world){.is_dead = true}, YK_PING_UNCLEAR, 3 * YK_SECOND);
+    expect((struct world){.is_dead = true}, YK_PING_OFFLINE, 3 * YK_SECOND);
     expect((struct world){.is_foreign = true, .is_deaf = true}, YK_PING_FOREIGN, 0);
 }
 END_TEST
