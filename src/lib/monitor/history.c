@@ -2,22 +2,14 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "core/wire/body_hash.h"
 #include "core/wire/times.h"
+#include "monitor/history_restart.h"
+#include "monitor/history_silence.h"
 #include "monitor/other_keys.h"
 
 #define START_TIME (5 * YK_SECOND) /* yoke's encoder first listens for other senders */
-/* When a clone stops, its original needs a peer timeout to notice, and then reserves new numbers. */
-#define TWIN_TIME (3 * YK_PEER_TIMEOUT)
-
-enum run {
-    RUN_GOING,
-    RUN_STOPPING, /* it has said so, in case its bye is lost */
-    RUN_STARTING, /* it has sent `started` without either; its announcement may reveal a clone */
-    RUN_BROKEN    /* it has restarted without a clean stop, which is not reported yet */
-};
 
 /* Each slot of the peer table has one. */
 struct record {
@@ -26,10 +18,8 @@ struct record {
     yk_time due;       /* 0: it is not in the queue */
     uint64_t digest;   /* of its last announcement */
     uint64_t changes;  /* the history's count when an announcement was last checked */
-    yk_time heard_at;  /* its last announcement, on the listening clock; 0: none */
     bool is_meanwhile; /* what its next complete check finds may have happened in a gap */
-    enum run run;
-    uint8_t host[4]; /* RUN_STARTING: the address that it announced before */
+    struct yk_restart restart;
     struct yk_history_node node;
 };
 
@@ -42,22 +32,25 @@ struct yk_history {
     uint64_t changes; /* how often any node has changed or left */
     struct record *first_due, *last_due;
     struct yk_other_keys other_keys;
-    struct yk_gap gap;
-    struct record records[];
+    struct yk_silences silences;
+    struct record records[]; /* followed by `silences.heard_at` */
 };
 
 struct yk_history *yk_history_new(const struct yk_observer *observer, yk_history_listener *listener,
                                   void *owner)
 {
     const struct yk_peers *peers = &observer->site.peers;
+    size_t slots = peers->table.capacity;
     struct yk_history *history =
-        calloc(1, sizeof *history + peers->table.capacity * sizeof *history->records);
+        calloc(1, sizeof *history + slots * (sizeof *history->records + sizeof(yk_time)));
 
     if (history != NULL) {
         history->observer = observer;
         history->peers = peers;
         history->listener = listener;
         history->owner = owner;
+        history->silences.peers = peers;
+        history->silences.heard_at = (void *)&history->records[slots];
     }
     return history;
 }
@@ -95,67 +88,6 @@ static void report(const struct yk_history *history, struct yk_history_entry ent
     history->listener(history->owner, &entry);
 }
 
-/* ---- what a silence says */
-
-/* `peer` may be NULL. */
-static enum yk_silence silence_of(struct yk_history *history, const struct yk_peer *peer)
-{
-    if (peer == NULL) {
-        return YK_SILENCE_PLAIN;
-    }
-    return yk_gap_silence(&history->gap, peer, record_of(history, peer)->heard_at, history->now);
-}
-
-static bool awaits_twin(const struct yk_history *history, const struct yk_peer *peer)
-{
-    return peer->presence != YK_PRESENCE_LIVE && peer->source.is_two &&
-           history->now < peer->last_ann + TWIN_TIME;
-}
-
-static bool is_any_hidden(struct yk_history *history)
-{
-    const struct yk_peer *peer = NULL;
-
-    do {
-        peer = yk_peers_next(history->peers, peer);
-    } while (peer != NULL && silence_of(history, peer) != YK_SILENCE_HIDDEN);
-    return peer != NULL;
-}
-
-static bool depends_on_others(enum yk_fault fault)
-{
-    return fault == YK_FAULT_SHARED_GROUP || fault == YK_FAULT_USB_IN_USE;
-}
-
-/* Finds the node's condition. False while that would rest on a silence that says nothing yet. */
-static bool find_condition(struct yk_history *history, const struct yk_peer *peer,
-                           struct yk_condition *condition)
-{
-    const struct yk_peers *peers = history->peers;
-    const struct yk_peer *source = yk_peers_find(peers, &peer->pairing.producer);
-    enum yk_fault reported = record_of(history, peer)->node.reported.picture.fault;
-    bool is_live = peer->presence == YK_PRESENCE_LIVE;
-    bool is_here = yk_gap_is_here(&history->gap, peer->source.address);
-    bool may_be_unheard = is_here && yk_gap_is_recent(&history->gap, history->now);
-
-    if (silence_of(history, peer) == YK_SILENCE_HIDDEN || awaits_twin(history, peer) ||
-        (is_live && source != NULL && awaits_twin(history, source))) {
-        return false;
-    }
-    if (is_live && peer->pairing.producer.size > 0 &&
-        (source != NULL ? silence_of(history, source) == YK_SILENCE_HIDDEN : may_be_unheard)) {
-        *condition = yk_condition_given(peers, peer, yk_verdict_without_source(peers, peer));
-        return is_here;
-    }
-    *condition = yk_condition_of(peers, peer);
-
-    /* A fault that other nodes have shown does not end because they are not heard. */
-    bool is_from_others = depends_on_others(reported) || reported == YK_FAULT_SOURCE_SILENT ||
-                          yk_fault_is(reported, YK_IS_OF_PAYLOAD);
-
-    return !is_from_others || condition->verdict.fault != YK_FAULT_NONE || !is_any_hidden(history);
-}
-
 /* ---- the nodes */
 
 /* A command's author is a random ID, but unlike a node, a command sends only its own intents. */
@@ -183,9 +115,8 @@ static void complete_entry(void *owner, const struct yk_history_entry *of_node)
 
     entry.is_meanwhile = record->is_meanwhile;
     if (entry.kind == YK_HISTORY_RETURNED) {
-        entry.is_unclean = record->run == RUN_BROKEN;
-        if (yk_gap_excuses(&history->gap, entry.peer) &&
-            record->node.reported.left_at < history->gap.ended_at) {
+        entry.is_unclean = record->restart.state == YK_RESTART_UNCLEAN;
+        if (yk_silence_is_excused(&history->silences, entry.peer, record->node.reported.left_at)) {
             entry.duration = 0;
         }
     }
@@ -203,18 +134,20 @@ static void check(struct yk_history *history, const struct yk_peer *peer)
                                          .listener = complete_entry,
                                          .owner = history};
     struct record *record = record_of(history, peer);
+    const struct yk_history_picture *reported = &record->node.reported.picture;
+    const struct yk_silences *silences = &history->silences;
+    bool is_unclean = record->restart.state == YK_RESTART_UNCLEAN;
     struct yk_condition condition;
 
-    if (!find_condition(history, peer, &condition)) {
+    if (!yk_silence_condition(silences, peer, reported->fault, history->now, &condition)) {
         recheck(history, peer);
         return;
     }
     if (condition.verdict.fault != YK_FAULT_NONE &&
-        silence_of(history, yk_peers_find(history->peers, &condition.verdict.node)) ==
-            YK_SILENCE_UNDATED) {
+        yk_silence_of(silences, &condition.verdict.node, history->now) == YK_SILENCE_UNDATED) {
         record->is_meanwhile = true;
     }
-    if (record->run == RUN_BROKEN && record->node.reported.picture.is_live) {
+    if (is_unclean && reported->is_live) {
         report(history,
                (struct yk_history_entry){
                    .id = peer->entry.id, .peer = peer, .condition = condition, .is_unclean = true},
@@ -225,12 +158,11 @@ static void check(struct yk_history *history, const struct yk_peer *peer)
     } else {
         record->is_meanwhile = false;
     }
-    if (silence_of(history, yk_peers_find(history->peers, &peer->pairing.producer)) ==
-        YK_SILENCE_HIDDEN) {
+    if (yk_silence_of(silences, &peer->pairing.producer, history->now) == YK_SILENCE_HIDDEN) {
         recheck(history, peer); /* its source may prove to be offline */
     }
-    if (record->run == RUN_BROKEN && record->node.reported.picture.is_live) {
-        record->run = RUN_GOING;
+    if (is_unclean && reported->is_live) {
+        record->restart = (struct yk_restart){0};
     }
 }
 
@@ -254,27 +186,21 @@ static void check_with_partners(struct yk_history *history, const struct yk_peer
 
 static void on_announcement(struct yk_history *history, const struct yk_peer *peer)
 {
-    const struct yk_gap *gap = &history->gap;
     struct record *record = record_of(history, peer);
     enum yk_fault reported = record->node.reported.picture.fault;
     uint64_t digest = yk_body_hash(&history->observer->site.receiver.decoder) + peer->lacks_stream +
                       2U * peer->source.is_two;
 
-    if (yk_gap_is_recent(gap, history->now) && yk_gap_excuses(gap, peer) &&
-        record->heard_at <= gap->began_at) {
+    if (yk_silence_end(&history->silences, peer, history->now)) {
         record->is_meanwhile = true;
         record->digest = 0;
     }
-    record->heard_at = yk_gap_clock(gap, history->now);
-    if (record->run == RUN_STARTING) {
-        bool is_same_host = memcmp(record->host, peer->traits.address.ip, sizeof record->host) == 0;
-
-        record->run = is_same_host ? RUN_BROKEN : RUN_GOING;
+    if (yk_restart_announcement(&record->restart, peer)) {
         record->digest = 0;
     }
     history->changes += digest != record->digest;
     if (digest != record->digest ||
-        (depends_on_others(reported) && record->changes != history->changes)) {
+        (yk_fault_depends_on_others(reported) && record->changes != history->changes)) {
         record->digest = digest;
         record->changes = history->changes;
         check_with_partners(history, peer);
@@ -293,39 +219,14 @@ static void on_set(struct yk_history *history, struct yk_slice detail)
     }
 }
 
-/* Neither a second sender nor a bye that a gap may have hidden makes a restart unclean. */
-static void on_started(struct yk_history *history, const struct yk_peer *peer,
-                       struct yk_address from)
-{
-    struct record *record = record_of(history, peer);
-    bool is_same_sender =
-        !peer->source.is_two && memcmp(peer->source.address.ip, from.ip, sizeof from.ip) == 0;
-    bool may_have_stopped =
-        peer->presence == YK_PRESENCE_GONE || record->run == RUN_STOPPING ||
-        (yk_gap_covers(&history->gap, peer) && record->heard_at <= history->gap.began_at);
-
-    record->run = is_same_sender && !may_have_stopped ? RUN_STARTING : RUN_GOING;
-    memcpy(record->host, peer->traits.address.ip, sizeof record->host);
-}
-
 static void on_event(struct yk_history *history, const struct yk_received_frame *received)
 {
     const struct yk_peer *peer = yk_peers_find(history->peers, &received->frame.origin);
 
-    if (peer != NULL && received->frame.as.evt.event == YK_EVENT_STARTED) {
-        on_started(history, peer, received->from);
-    } else if (peer != NULL && received->frame.as.evt.event == YK_EVENT_STOPPING) {
-        record_of(history, peer)->run = RUN_STOPPING;
+    if (peer != NULL) {
+        yk_restart_event(&record_of(history, peer)->restart, peer, received,
+                         yk_gap_may_hide(&history->silences.gap, peer, peer->last_ann));
     }
-}
-
-/* True if a gap may have hidden the answer. */
-static bool may_be_answered(const struct yk_history *history, const struct yk_peer *screen,
-                            const struct yk_operation *operation)
-{
-    return operation->outcome == YK_SEEN_UNANSWERED &&
-           (yk_history_is_in_gap(history) || operation->asked < history->gap.ended_at) &&
-           (screen == NULL || yk_gap_covers(&history->gap, screen));
 }
 
 static void on_change(struct yk_history *history, const struct yk_change *change)
@@ -339,13 +240,12 @@ static void on_change(struct yk_history *history, const struct yk_change *change
         check_with_partners(history, peer);
     } else if (change->event == YK_EVENT_SET) {
         on_set(history, change->detail);
-    } else if (change->kind == YK_CHANGE_RETURNED &&
-               record_of(history, peer)->run == RUN_STOPPING) {
-        record_of(history, peer)->run = RUN_GOING;
+    } else if (change->kind == YK_CHANGE_RETURNED) {
+        yk_restart_return(&record_of(history, peer)->restart);
     } else if (change->kind == YK_CHANGE_OPERATION &&
                (operation->outcome == YK_SEEN_REFUSED ||
-                operation->outcome == YK_SEEN_UNANSWERED) &&
-               !may_be_answered(history, peer, operation)) {
+                (operation->outcome == YK_SEEN_UNANSWERED &&
+                 !yk_gap_may_hide(&history->silences.gap, peer, operation->asked)))) {
         const struct yk_history_entry entry = {
             .id = change->id,
             .operation = operation,
@@ -372,14 +272,14 @@ void yk_history_start(struct yk_history *history, yk_time now)
 
 bool yk_history_is_in_gap(const struct yk_history *history)
 {
-    return history->gap.state != YK_GAP_CLOSED;
+    return history->silences.gap.state != YK_GAP_CLOSED;
 }
 
 void yk_history_gap(struct yk_history *history, enum yk_gap_cause cause, yk_time duration,
                     yk_time now)
 {
     history->now = now;
-    yk_gap_open(&history->gap, cause, now);
+    yk_gap_open(&history->silences.gap, cause, now);
     report(history, (struct yk_history_entry){.gap = cause, .duration = duration}, YK_HISTORY_GAP);
 }
 
@@ -389,13 +289,14 @@ void yk_history_network(struct yk_history *history, bool has_network, const uint
     if (!has_network && !yk_history_is_in_gap(history)) {
         yk_history_gap(history, YK_GAP_NETWORK, 0, now);
     }
-    yk_gap_network(&history->gap, has_network, address, now);
+    yk_gap_network(&history->silences.gap, has_network, address, now);
 }
 
 static void end_gap(struct yk_history *history)
 {
-    yk_gap_close(&history->gap, history->now);
-    report(history, (struct yk_history_entry){.gap = history->gap.cause}, YK_HISTORY_GAP_ENDED);
+    yk_gap_close(&history->silences.gap, history->now);
+    report(history, (struct yk_history_entry){.gap = history->silences.gap.cause},
+           YK_HISTORY_GAP_ENDED);
 }
 
 /* ---- entry points */
@@ -406,7 +307,7 @@ void yk_history_follow(struct yk_history *history, const struct yk_received_fram
 
     history->now = observer->now;
     if (received != NULL && yk_history_is_in_gap(history) &&
-        yk_gap_receive(&history->gap, &observer->site.receiver, received, history->now)) {
+        yk_gap_receive(&history->silences.gap, &observer->site.receiver, received, history->now)) {
         end_gap(history);
     }
     for (size_t i = 0; i < observer->change_count; i++) {
@@ -427,7 +328,7 @@ void yk_history_follow(struct yk_history *history, const struct yk_received_fram
 yk_time yk_history_deadline(const struct yk_history *history)
 {
     return yk_earlier(history->first_due != NULL ? history->first_due->due : YK_TIME_NEVER,
-                      yk_gap_deadline(&history->gap));
+                      yk_gap_deadline(&history->silences.gap));
 }
 
 void yk_history_tick(struct yk_history *history)
@@ -435,7 +336,7 @@ void yk_history_tick(struct yk_history *history)
     struct record *record = history->first_due;
 
     history->now = yk_history_deadline(history);
-    if (history->now == yk_gap_deadline(&history->gap)) {
+    if (history->now == yk_gap_deadline(&history->silences.gap)) {
         end_gap(history);
         return;
     }

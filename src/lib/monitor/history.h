@@ -1,6 +1,5 @@
 /* history.h - the changes that people at a site would notice, from what an observer hears. It
- * decides when each node is checked, which a gap postpones, and adds who has switched or restarted.
- * No I/O, no clock. */
+ * decides when each node is checked, adds who has switched, and marks the gaps. No I/O, no clock. */
 #pragma once
 
 #include "monitor/history_node.h"

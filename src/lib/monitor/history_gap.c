@@ -5,8 +5,6 @@
 
 #include "core/wire/times.h"
 
-#define REPORT_TIME (2 * YK_SECOND) /* from a timeout to its line: two checks of the history */
-
 yk_time yk_gap_clock(const struct yk_gap *gap, yk_time now)
 {
     return gap->state == YK_GAP_CLOSED ? now - gap->total : gap->began_at;
@@ -17,7 +15,7 @@ void yk_gap_open(struct yk_gap *gap, enum yk_gap_cause cause, yk_time now)
     if (gap->state == YK_GAP_CLOSED) {
         gap->began_at = yk_gap_clock(gap, now);
         gap->state = YK_GAP_WAITING;
-        gap->deaf_at = 0;
+        gap->ended_at = YK_TIME_NEVER;
     }
     gap->cause = cause;
     gap->timeout_left = YK_GAP_TIMEOUT;
@@ -72,47 +70,15 @@ void yk_gap_close(struct yk_gap *gap, yk_time now)
     gap->total = now - (gap->began_at + listened); /* may wrap, which the clock undoes */
 }
 
-/* ---- what a silence says */
-
-/* True until we have listened for a peer timeout since `then`, which is on the listening clock. */
-static bool is_recent(const struct yk_gap *gap, yk_time then, yk_time now)
-{
-    return then != 0 && yk_gap_clock(gap, now) < then + YK_PEER_TIMEOUT;
-}
-
-bool yk_gap_is_recent(const struct yk_gap *gap, yk_time now)
-{
-    return is_recent(gap, gap->began_at, now);
-}
-
 bool yk_gap_is_here(const struct yk_gap *gap, struct yk_address address)
 {
     return address.network == YK_OWN_NETWORK &&
            memcmp(address.ip, gap->address, sizeof address.ip) == 0;
 }
 
-bool yk_gap_covers(const struct yk_gap *gap, const struct yk_peer *peer)
+bool yk_gap_may_hide(const struct yk_gap *gap, const struct yk_peer *peer, yk_time since)
 {
-    return gap->began_at != 0 && (gap->deaf_at != 0 || !yk_gap_is_here(gap, peer->source.address));
-}
+    bool is_here = peer != NULL && yk_gap_is_here(gap, peer->source.address);
 
-bool yk_gap_excuses(const struct yk_gap *gap, const struct yk_peer *peer)
-{
-    return gap->cause != YK_GAP_CAPTURE && yk_gap_covers(gap, peer);
-}
-
-enum yk_silence yk_gap_silence(const struct yk_gap *gap, const struct yk_peer *peer,
-                               yk_time heard_at, yk_time now)
-{
-    if (peer->presence != YK_PRESENCE_LOST || !yk_gap_excuses(gap, peer)) {
-        return YK_SILENCE_PLAIN;
-    }
-    if (is_recent(gap, heard_at, now) &&
-        (!yk_gap_is_here(gap, peer->source.address) || now < gap->deaf_at + YK_PEER_TIMEOUT)) {
-        return YK_SILENCE_HIDDEN;
-    }
-    if (heard_at <= gap->began_at && is_recent(gap, gap->began_at + REPORT_TIME, now)) {
-        return YK_SILENCE_UNDATED;
-    }
-    return YK_SILENCE_PLAIN;
+    return since < (is_here ? gap->deaf_at : gap->ended_at);
 }

@@ -25,20 +25,14 @@ enum yk_gap_state {
 struct yk_gap {
     enum yk_gap_state state;
     enum yk_gap_cause cause;
-    yk_time deaf_at; /* when this host's nodes could last not be heard either; 0: not in this gap */
+    yk_time deaf_at; /* when this host's nodes could last not be heard either; 0: never */
     yk_time due;     /* WAITING */
     /* What is left of YK_GAP_TIMEOUT. It does not start anew when a link flaps. */
     yk_time timeout_left;
-    yk_time began_at; /* on the listening clock */
-    yk_time ended_at;
+    yk_time began_at;   /* on the listening clock */
+    yk_time ended_at;   /* YK_TIME_NEVER while it is open */
     yk_time total;      /* of all gaps that have ended */
     uint8_t address[4]; /* of this host; zero in a capture */
-};
-
-enum yk_silence {
-    YK_SILENCE_PLAIN,  /* the node is heard, or its silence is to be told as usual */
-    YK_SILENCE_HIDDEN, /* it has timed out only because of gaps, so nothing is known yet */
-    YK_SILENCE_UNDATED /* it has really gone, at some time in the gap that has just ended */
 };
 
 /* The listening clock, which stands still in a gap. */
@@ -54,13 +48,6 @@ bool yk_gap_receive(struct yk_gap *gap, const struct yk_receiver *receiver,
 yk_time yk_gap_deadline(const struct yk_gap *gap);
 void yk_gap_close(struct yk_gap *gap, yk_time now);
 
-/* True in a gap, and until every node has had the time to be heard again. */
-bool yk_gap_is_recent(const struct yk_gap *gap, yk_time now);
 bool yk_gap_is_here(const struct yk_gap *gap, struct yk_address address);
-/* True if the latest gap has kept us from hearing the node. */
-bool yk_gap_covers(const struct yk_gap *gap, const struct yk_peer *peer);
-/* The same, except in a capture: an outage of all nodes looks like its gap, and must be told. */
-bool yk_gap_excuses(const struct yk_gap *gap, const struct yk_peer *peer);
-/* `heard_at` is the node's last announcement on the listening clock, or 0. */
-enum yk_silence yk_gap_silence(const struct yk_gap *gap, const struct yk_peer *peer,
-                               yk_time heard_at, yk_time now);
+/* True if a gap may have hidden a frame that the node sent after `since`. NULL: an unknown node. */
+bool yk_gap_may_hide(const struct yk_gap *gap, const struct yk_peer *peer, yk_time since);
