@@ -1,7 +1,6 @@
 #include "monitor/event_log.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/escape.h"
@@ -16,8 +15,8 @@ void yk_event_log_init(struct yk_event_log *event_log, uint64_t life)
 
 void yk_event_log_fini(struct yk_event_log *event_log)
 {
-    for (size_t i = 0; i < YK_EVENT_LOG_MAX; i++) {
-        free(event_log->ring[i].text);
+    for (size_t i = 0; i < event_log->count; i++) {
+        free(event_log->kept[i].text);
     }
     free(event_log->heartbeat);
 }
@@ -28,17 +27,9 @@ void yk_event_log_id(char out[YK_EVENT_LOG_ID_MAX], const struct yk_event_log *e
     snprintf(out, YK_EVENT_LOG_ID_MAX, "%s-%" PRIu64, event_log->life, number);
 }
 
-static size_t place_of(uint64_t number)
-{
-    return (size_t)(number % YK_EVENT_LOG_MAX);
-}
-
 bool yk_event_log_begin(struct yk_event_log *event_log, yk_time now)
 {
-    size_t slot = place_of(++event_log->newest);
-
-    free(event_log->ring[slot].text);
-    memset(&event_log->ring[slot], 0, sizeof event_log->ring[slot]);
+    event_log->newest++;
     if (now >= event_log->second_end) {
         event_log->second_end = now + YK_SECOND;
         event_log->in_second = 0;
@@ -64,14 +55,33 @@ static char *copy_escaped(struct yk_slice json, size_t *size)
     return text;
 }
 
-void yk_event_log_add(struct yk_event_log *event_log, struct yk_slice json)
+/* Forgets the oldest event that the list does not need. */
+static void make_room(struct yk_event_log *event_log)
 {
-    size_t slot = place_of(event_log->newest);
+    struct yk_kept_event *event = event_log->kept;
 
-    event_log->ring[slot].text = copy_escaped(json, &event_log->ring[slot].size);
-    if (event_log->ring[slot].text != NULL) {
-        event_log->ring[slot].number = event_log->newest;
+    while (event->is_listed && event_log->listed_count <= YK_EVENT_LOG_LISTED) {
+        event++;
     }
+    free(event->text);
+    event_log->listed_count -= event->is_listed;
+    event_log->count--;
+    memmove(event, event + 1, (size_t)(event_log->kept + event_log->count - event) * sizeof *event);
+}
+
+void yk_event_log_add(struct yk_event_log *event_log, struct yk_slice json, bool is_listed)
+{
+    struct yk_kept_event event = {.number = event_log->newest, .is_listed = is_listed};
+
+    event.text = copy_escaped(json, &event.size);
+    if (event.text == NULL) {
+        return;
+    }
+    if (event_log->count == sizeof event_log->kept / sizeof event) {
+        make_room(event_log);
+    }
+    event_log->kept[event_log->count++] = event;
+    event_log->listed_count += is_listed;
 }
 
 void yk_event_log_heartbeat(struct yk_event_log *event_log, struct yk_slice json)
@@ -86,15 +96,16 @@ void yk_event_log_heartbeat(struct yk_event_log *event_log, struct yk_slice json
     }
 }
 
-struct yk_slice yk_event_log_get(const struct yk_event_log *event_log, uint64_t number)
+void yk_event_log_list(const struct yk_event_log *event_log, FILE *out)
 {
-    size_t slot = place_of(number);
+    size_t left = event_log->listed_count;
 
-    if (number == 0 || event_log->ring[slot].number != number) {
-        return (struct yk_slice){NULL, 0};
+    for (const struct yk_kept_event *event = event_log->kept; left > 0; event++) {
+        left -= event->is_listed;
+        if (event->is_listed && left < YK_EVENT_LOG_LISTED) {
+            fprintf(out, "%s%s", event->text, left > 0 ? "," : "");
+        }
     }
-    return (struct yk_slice){(const uint8_t *)event_log->ring[slot].text,
-                             event_log->ring[slot].size};
 }
 
 /* Reads the number from an event's id. Returns false when the id is invalid or from an earlier
@@ -136,21 +147,31 @@ static size_t write_missed(const struct yk_event_log *event_log, uint64_t newest
                             id, missed, id);
 }
 
-static size_t write_gap(const struct yk_event_log *event_log, struct yk_http_cursor *cursor,
-                        char *out)
+/* The first event after `number` that a client can still read; NULL: none. */
+static const struct yk_kept_event *event_after(const struct yk_event_log *event_log,
+                                               uint64_t number)
 {
-    uint64_t next = cursor->event + 1;
+    const struct yk_kept_event *first = NULL;
+
+    for (size_t i = event_log->count; i > 0; i--) {
+        const struct yk_kept_event *event = &event_log->kept[i - 1];
+
+        if (event->number <= number || event->number + YK_EVENT_LOG_MAX <= event_log->newest) {
+            break;
+        }
+        first = event;
+    }
+    return first;
+}
+
+static size_t write_gap(const struct yk_event_log *event_log, struct yk_http_cursor *cursor,
+                        uint64_t last, char *out)
+{
     char missed[24];
 
-    if (next + YK_EVENT_LOG_MAX <= event_log->newest) {
-        next = event_log->newest - YK_EVENT_LOG_MAX + 1; /* older events were overwritten */
-    }
-    while (next <= event_log->newest && yk_event_log_get(event_log, next).size == 0) {
-        next++;
-    }
-    snprintf(missed, sizeof missed, "%" PRIu64, next - 1 - cursor->event);
-    cursor->event = next - 1;
-    return write_missed(event_log, cursor->event, missed, out);
+    snprintf(missed, sizeof missed, "%" PRIu64, last - cursor->event);
+    cursor->event = last;
+    return write_missed(event_log, last, missed, out);
 }
 
 size_t yk_event_log_read(const struct yk_event_log *event_log, struct yk_http_cursor *cursor,
@@ -168,20 +189,21 @@ size_t yk_event_log_read(const struct yk_event_log *event_log, struct yk_http_cu
         return write_missed(event_log, cursor->event, "null", out);
     }
     while (cursor->event < event_log->newest) {
-        struct yk_slice json = yk_event_log_get(event_log, cursor->event + 1);
+        const struct yk_kept_event *next = event_after(event_log, cursor->event);
+        uint64_t last_missed = next != NULL ? next->number - 1 : event_log->newest;
+        bool is_next = next != NULL && last_missed == cursor->event;
         char id[YK_EVENT_LOG_ID_MAX];
 
-        if (size + json.size + AROUND_MAX > YK_HTTP_MESSAGE_MAX) {
+        if (size + (is_next ? next->size : 0) + AROUND_MAX > YK_HTTP_MESSAGE_MAX) {
             break;
         }
-        if (json.size == 0) {
-            size += write_gap(event_log, cursor, out + size);
+        if (!is_next) {
+            size += write_gap(event_log, cursor, last_missed, out + size);
             continue;
         }
         yk_event_log_id(id, event_log, ++cursor->event);
         size += (size_t)snprintf(out + size, YK_HTTP_MESSAGE_MAX - size,
-                                 "id: %s\nevent: change\ndata: %.*s\n\n", id, (int)json.size,
-                                 (const char *)json.data);
+                                 "id: %s\nevent: change\ndata: %s\n\n", id, next->text);
     }
     return size;
 }

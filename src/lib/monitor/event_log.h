@@ -1,13 +1,17 @@
 /* event_log.h - the last changes with their numbers, for clients that follow them over HTTP.
- * Each client reads at its own speed and is told how many it missed. All clients share one ring,
+ * Each client reads at its own speed and is told how many it missed. All clients share one log,
  * so that a client costs no memory. Messages have the form of server-sent events
  * (docs/reference/monitoring-api.md). */
 #pragma once
 
+#include <stdio.h>
+
 #include "core/wire/types.h"
 #include "http/http.h"
 
-#define YK_EVENT_LOG_MAX 512
+#define YK_EVENT_LOG_MAX 512 /* a client can read this many of the latest events */
+/* This many of the latest listed events are kept, however many others follow. */
+#define YK_EVENT_LOG_LISTED 64
 /* More changes in one second are counted but not kept, so that a flood of changes cannot stop us
  * from receiving. */
 #define YK_EVENT_LOG_PER_SECOND 1000
@@ -16,11 +20,13 @@
 struct yk_event_log {
     char life[17];   /* random hex digits, new at each start */
     uint64_t newest; /* number of the newest event; 0: none */
-    struct {
-        uint64_t number; /* 0: free, or the event was not kept */
-        char *text;      /* JSON on one line, owned by the log */
+    struct yk_kept_event {
+        uint64_t number;
+        char *text; /* JSON on one line, owned by the log */
         size_t size;
-    } ring[YK_EVENT_LOG_MAX];
+        bool is_listed;
+    } kept[YK_EVENT_LOG_MAX + YK_EVENT_LOG_LISTED]; /* oldest first */
+    size_t count, listed_count;
     uint64_t heartbeat_number;
     char *heartbeat; /* JSON on one line, owned by the log; NULL: none yet */
     yk_time second_end;
@@ -37,11 +43,11 @@ void yk_event_log_id(char out[YK_EVENT_LOG_ID_MAX], const struct yk_event_log *e
  * false when there are too many events and this one is not kept. */
 bool yk_event_log_begin(struct yk_event_log *event_log, yk_time now);
 /* Stores a copy of the newest event's JSON. */
-void yk_event_log_add(struct yk_event_log *event_log, struct yk_slice json);
+void yk_event_log_add(struct yk_event_log *event_log, struct yk_slice json, bool is_listed);
 /* Stores a copy of the JSON for the next heartbeat. */
 void yk_event_log_heartbeat(struct yk_event_log *event_log, struct yk_slice json);
-/* Returns the JSON of an event; size 0: it is not kept. */
-struct yk_slice yk_event_log_get(const struct yk_event_log *event_log, uint64_t number);
+/* Writes the latest listed events, oldest first, with commas between them. */
+void yk_event_log_list(const struct yk_event_log *event_log, FILE *out);
 
 /* The functions for the stream of struct yk_http_content. An event whose message would be larger
  * than YK_HTTP_MESSAGE_MAX bytes is reported as missed. */

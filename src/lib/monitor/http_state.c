@@ -37,7 +37,6 @@ bool yk_http_view_init(struct yk_http_view *view, struct yk_refusal *why)
 void yk_http_view_fini(struct yk_http_view *view)
 {
     yk_event_log_fini(&view->event_log);
-    yk_event_log_fini(&view->recent);
     free(view->memory);
 }
 
@@ -305,23 +304,6 @@ static void put_operations(const struct yk_http_view *view, FILE *out)
 
 /* ---- the document */
 
-static void put_events(const struct yk_http_view *view, FILE *out)
-{
-    uint64_t newest = view->recent.newest;
-    uint64_t number = newest > YK_VIEW_EVENTS_MAX ? newest - YK_VIEW_EVENTS_MAX + 1 : 1;
-    const char *between = "";
-
-    for (; number <= newest; number++) {
-        struct yk_slice json = yk_event_log_get(&view->recent, number);
-
-        if (json.size > 0) {
-            fputs(between, out);
-            fwrite(json.data, 1, json.size, out);
-            between = ",";
-        }
-    }
-}
-
 static void write_network(const struct yk_http_view *view, struct yk_json_writer *line)
 {
     const struct yk_network *network = view->reception->network;
@@ -374,7 +356,7 @@ bool yk_http_view_lists(const struct yk_http_view *view, FILE *out, struct yk_ht
         fputs("],\"operations\":[", out);
         put_operations(view, out);
         fputs("\"events\":[", out);
-        put_events(view, out);
+        yk_event_log_list(&view->event_log, out);
         fputs("]}\n", out);
         making->done = true;
         break;
@@ -457,11 +439,8 @@ void yk_http_view_changed(struct yk_http_view *view, struct yk_timestamp at,
         yk_line_null(&line, "node");
     }
     yk_json_close(&line, '}');
-    if (line.full) {
-        return;
-    }
-    yk_event_log_add(&view->event_log, (struct yk_slice){line.out, line.size});
-    if (change->event != YK_EVENT_RX_DROP && yk_event_log_begin(&view->recent, at.now)) {
-        yk_event_log_add(&view->recent, (struct yk_slice){line.out, line.size});
+    if (!line.full) { /* all nodes repeat rx-drop while one has a wrong key */
+        yk_event_log_add(&view->event_log, (struct yk_slice){line.out, line.size},
+                         change->event != YK_EVENT_RX_DROP);
     }
 }

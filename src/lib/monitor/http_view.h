@@ -11,7 +11,6 @@
 
 /* The most entries of each kind in a document; those left out are counted. */
 #define YK_VIEW_OPERATIONS_MAX 256
-#define YK_VIEW_EVENTS_MAX 64
 #define YK_VIEW_METRICS_NODES_MAX 512 /* nodes with metrics of their own */
 /* Room for the frame counts, the notes and the members around them. */
 #define YK_VIEW_HEAD_MAX (8192 + 2 * YK_FINDINGS_MAX * YK_FINDING_MAX)
@@ -38,8 +37,6 @@ struct yk_http_view {
     void *memory;                    /* of `rates` */
     struct yk_rates rates;
     struct yk_event_log event_log;
-    /* For the state's list. It lacks rx-drop, which all nodes repeat while one has a wrong key. */
-    struct yk_event_log recent;
     struct yk_http_view_counts counts;
     struct yk_auth problem_secret;
 };

@@ -23,7 +23,7 @@ static void happen(unsigned count)
         now += YK_SECOND;
         ck_assert(yk_event_log_begin(&event_log, now));
         snprintf(json, sizeof json, "{\"n\":%llu}", (unsigned long long)event_log.newest);
-        yk_event_log_add(&event_log, yk_slice_of(json));
+        yk_event_log_add(&event_log, yk_slice_of(json), true);
     }
 }
 
@@ -137,7 +137,7 @@ START_TEST(a_flood_of_events_is_counted_and_not_kept)
     yk_event_log_follow(&event_log, &cursor, NULL);
     for (unsigned i = 0; i < 5 * YK_EVENT_LOG_PER_SECOND; i++) {
         if (yk_event_log_begin(&event_log, now)) {
-            yk_event_log_add(&event_log, yk_slice_of("{}"));
+            yk_event_log_add(&event_log, yk_slice_of("{}"), true);
             kept++;
         }
     }
@@ -157,12 +157,12 @@ START_TEST(an_event_too_large_for_a_message_counts_as_missed)
     memset(large, ' ', sizeof large);
     yk_event_log_follow(&event_log, &cursor, NULL);
     ck_assert(yk_event_log_begin(&event_log, now));
-    yk_event_log_add(&event_log, (struct yk_slice){large, sizeof large});
+    yk_event_log_add(&event_log, (struct yk_slice){large, sizeof large}, true);
     happen(1);
     ck_assert_str_eq(read_some(), MISSED("1", "1") CHANGE("2"));
     /* The largest event that fits is sent whole. */
     ck_assert(yk_event_log_begin(&event_log, now + YK_SECOND));
-    yk_event_log_add(&event_log, (struct yk_slice){large, sizeof large - 256});
+    yk_event_log_add(&event_log, (struct yk_slice){large, sizeof large - 256}, true);
     ck_assert_uint_gt(strlen(read_some()), sizeof large - 256);
     ck_assert_str_eq(out + strlen(out) - 3, " \n\n");
     yk_event_log_fini(&event_log);

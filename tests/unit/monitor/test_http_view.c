@@ -278,12 +278,41 @@ START_TEST(an_operation_of_which_only_the_answer_was_heard_has_no_age)
 }
 END_TEST
 
+START_TEST(a_flood_of_drops_is_streamed_and_pushes_no_event_out_of_the_state)
+{
+    struct yk_http_cursor cursor;
+    char out[YK_HTTP_MESSAGE_MAX];
+    json_t *before, *after;
+
+    start();
+    for (unsigned i = 0; i < YK_EVENT_LOG_LISTED + 5; i++) {
+        snoop_event(&rig, "dec-1", YK_EVENT_IDENTIFIED);
+        tell();
+    }
+    before = state();
+    yk_event_log_follow(&view.event_log, &cursor, NULL);
+    for (unsigned i = 0; i < 3 * YK_EVENT_LOG_MAX; i++) {
+        snoop_pass(&rig, 10 * YK_MS);
+        snoop_event(&rig, "dec-1", YK_EVENT_RX_DROP);
+        tell();
+        out[yk_event_log_read(&view.event_log, &cursor, out)] = '\0';
+        ck_assert_ptr_nonnull(strstr(out, "\"what\":\"rx-drop\""));
+    }
+    after = state();
+    ck_assert_uint_eq(json_array_size(json_object_get(after, "events")), YK_EVENT_LOG_LISTED);
+    ck_assert(json_equal(json_object_get(after, "events"), json_object_get(before, "events")));
+    json_decref(before);
+    json_decref(after);
+    stop();
+}
+END_TEST
+
 START_TEST(the_state_has_the_last_events_with_the_node_after_them)
 {
     json_t *object, *events, *last;
 
     start();
-    for (unsigned i = 0; i < YK_VIEW_EVENTS_MAX + 5; i++) {
+    for (unsigned i = 0; i < YK_EVENT_LOG_LISTED + 5; i++) {
         snoop_pass(&rig, YK_SECOND);
         snoop_consumer(&rig, "dec-1", "enc-1", 1, "op-a",
                        i % 2 == 0 ? YK_STATE_PENDING : YK_STATE_ACTIVE);
@@ -291,8 +320,8 @@ START_TEST(the_state_has_the_last_events_with_the_node_after_them)
     }
     object = state();
     events = json_object_get(object, "events");
-    ck_assert_uint_eq(json_array_size(events), YK_VIEW_EVENTS_MAX);
-    last = json_array_get(events, YK_VIEW_EVENTS_MAX - 1);
+    ck_assert_uint_eq(json_array_size(events), YK_EVENT_LOG_LISTED);
+    last = json_array_get(events, YK_EVENT_LOG_LISTED - 1);
     ck_assert_str_eq(text_at(last, "event"), text_at(object, "event"));
     ck_assert_str_eq(text_at(last, "what"), "media-pending");
     ck_assert_str_eq(text_at(last, "text"), "pending, was active");
@@ -466,6 +495,7 @@ int main(void)
         a_node_that_is_forgotten_while_the_state_is_made_is_left_out,
         operations_come_newest_first_and_the_rest_is_counted,
         an_operation_of_which_only_the_answer_was_heard_has_no_age,
+        a_flood_of_drops_is_streamed_and_pushes_no_event_out_of_the_state,
         the_state_has_the_last_events_with_the_node_after_them,
         reports_of_drops_are_streamed_but_displace_no_event_of_the_state,
         notes_say_what_an_operator_should_know,
