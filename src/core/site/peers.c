@@ -421,6 +421,26 @@ static yk_time timeout_of(const struct yk_peers *peers, const struct yk_peer *pe
     return timeout >= peers->paused_at && timeout < grace ? grace : timeout;
 }
 
+static void lose(struct yk_peers *peers, struct yk_peer *peer, yk_time now)
+{
+    if (peer->is_counted && now >= timeout_of(peers, peer)) {
+        peers->census.lost_at = timeout_of(peers, peer);
+    }
+    set_presence(peers, peer, YK_PRESENCE_LOST);
+}
+
+void yk_peers_note_presence(struct yk_peers *peers, const struct yk_id *id,
+                            enum yk_presence presence, yk_time now)
+{
+    struct yk_peer *peer = yk_table_find(&peers->table, id);
+
+    if (presence == YK_PRESENCE_LOST) {
+        lose(peers, peer, now);
+    } else if (presence == YK_PRESENCE_GONE) {
+        set_presence(peers, peer, presence);
+    }
+}
+
 const struct yk_peer *yk_peers_expire(struct yk_peers *peers, yk_time now)
 {
     struct yk_peer *peer = peer_at(peers, peers->live_oldest);
@@ -428,10 +448,7 @@ const struct yk_peer *yk_peers_expire(struct yk_peers *peers, yk_time now)
     if (peer == NULL || now < timeout_of(peers, peer)) {
         return NULL;
     }
-    if (peer->is_counted) {
-        peers->census.lost_at = timeout_of(peers, peer);
-    }
-    set_presence(peers, peer, YK_PRESENCE_LOST);
+    lose(peers, peer, now);
     return peer;
 }
 

@@ -61,6 +61,9 @@ const struct yk_peer *yk_peers_silence(struct yk_peers *peers, const struct yk_i
 void yk_peers_note_removal(struct yk_peers *peers, const struct yk_id *id, struct yk_address from);
 /* Handles a bye. Gives the peer, or NULL when it was not known or not live. */
 const struct yk_peer *yk_peers_bye(struct yk_peers *peers, const struct yk_id *origin);
+/* Gives a peer whose announcement was just learned from an agent the presence that it has there. */
+void yk_peers_note_presence(struct yk_peers *peers, const struct yk_id *id,
+                            enum yk_presence presence, yk_time now);
 /* Marks the next live peer that has timed out as lost, and gives it; NULL when there is none. */
 const struct yk_peer *yk_peers_expire(struct yk_peers *peers, yk_time now);
 /* Marks all peers that have timed out as lost. */

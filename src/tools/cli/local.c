@@ -169,10 +169,6 @@ static void learn_reports(const struct yk_local *local, struct yk_context *conte
     qsort(reports->list, reports->count, sizeof *reports->list, oldest_first);
     for (size_t i = 0; i < reports->count; i++) {
         struct yk_node_parsed *node = &reports->list[i].node;
-        struct yk_frame bye = {.type = YK_TYPE_BYE, .origin = node->frame.origin};
-        /* A node that restarts with a full disk is offline before its peer timeout. */
-        bool is_silenced = !node->live && !node->is_gone &&
-                           yk_faults_has(node->frame.as.ann.faults, YK_FAULT_STATE_NOT_SAVED);
 
         yk_observer_learn(context->observer, &node->frame, node->address, node->key,
                           node->age < now ? now - node->age : 0);
@@ -185,19 +181,13 @@ static void learn_reports(const struct yk_local *local, struct yk_context *conte
             yk_peers_note_two(&context->observer->site.peers, &node->frame.origin, node->address.ip,
                               node->also_at.ip, now);
         }
-        if (node->is_gone || is_silenced) {
-            yk_observer_learn(context->observer, &bye, node->address, node->key, now);
-        }
-        if (is_silenced) {
-            yk_peers_silence(&context->observer->site.peers, &node->frame.origin,
-                             &node->frame.as.ann, node->key, node->address, now);
-        }
-        if (!node->live && node->is_not_off) {
+        yk_peers_note_presence(&context->observer->site.peers, &node->frame.origin, node->presence,
+                               now);
+        if (node->presence != YK_PRESENCE_LIVE && node->is_not_off) {
             learn_power_on(&context->observer->site.peers, &node->frame.origin);
         }
         free(node->media);
     }
-    yk_peers_expire_all(&context->observer->site.peers, now);
 }
 
 struct answer {

@@ -165,11 +165,12 @@ bool yk_node_parse(struct yk_node_parsed *node, const json_t *object)
     node->has_clock = json_is_integer(json_object_get(object, "clock_ahead_ms"));
     node->clock_ahead_ms = yk_clock_ahead(
         json_integer_value(json_object_get(object, "clock_ahead_ms")), 0); /* bounds the value */
-    node->live = json_is_true(json_object_get(object, "live"));
+    node->presence = json_is_true(json_object_get(object, "live"))   ? YK_PRESENCE_LIVE
+                     : json_is_true(json_object_get(object, "gone")) ? YK_PRESENCE_GONE
+                                                                     : YK_PRESENCE_LOST;
     node->age = age_ms > 0 ? yk_time_of_ms((uint64_t)age_ms) : 0;
     node->is_not_off =
         json_object_get(object, "off") != NULL && member_text(object, "off").size == 0;
-    node->is_gone = json_is_true(json_object_get(object, "gone"));
     if (node->frame.as.ann.role == YK_ROLE_PRODUCER) {
         node->media = parse_media(object);
         node->frame.as.ann.media =

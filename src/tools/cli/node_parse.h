@@ -12,8 +12,7 @@ struct yk_node_parsed {
     struct yk_address address;
     struct yk_address also_at; /* address of a second sender with this id; zero: there is none */
     char key[YK_FINGERPRINT_SIZE];
-    bool live;
-    bool is_gone;    /* it said goodbye */
+    enum yk_presence presence;
     bool is_not_off; /* the agent does not count its TV as switched off */
     yk_time age;
     bool has_clock;

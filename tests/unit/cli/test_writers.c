@@ -356,7 +356,7 @@ START_TEST(a_node_object_comes_back_as_the_announcement_it_was)
     ck_assert(node.frame.as.ann.has_err && node.frame.as.ann.has_evidence);
     ck_assert_uint_eq(node.frame.as.ann.pairing.version.n, 7);
     ck_assert_str_eq(node.frame.as.ann.pairing.producer.text, "enc-1");
-    ck_assert(!node.live);
+    ck_assert_int_eq(node.presence, YK_PRESENCE_LOST);
     ck_assert_uint_eq(node.age, 1500 * YK_MS);
     ck_assert_uint_eq(node.address.ip[3], 7);
     ck_assert_str_eq(node.key, "0123abcd");

@@ -136,6 +136,22 @@ START_TEST(a_second_deadline_in_one_pause_does_not_end_the_grace_period)
 }
 END_TEST
 
+START_TEST(a_peer_takes_the_presence_that_an_agent_reports)
+{
+    const struct yk_id id = {3, "enc"};
+
+    make(16);
+    for (enum yk_presence presence = YK_PRESENCE_LIVE; presence <= YK_PRESENCE_GONE; presence++) {
+        for (yk_time now = 1; now < 3 * YK_PEER_TIMEOUT; now += 2 * YK_PEER_TIMEOUT) {
+            announce("enc", "Camera");
+            yk_peers_note_presence(&peers, &id, presence, now);
+            ck_assert_int_eq(yk_peers_find(&peers, &id)->presence, presence);
+            ck_assert((yk_peers_next_live(&peers, NULL) != NULL) == (presence == YK_PRESENCE_LIVE));
+        }
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -145,6 +161,7 @@ int main(void)
         a_message_outlasts_new_texts_while_they_leave_room,
         a_report_of_two_senders_does_not_add_a_node,
         a_second_deadline_in_one_pause_does_not_end_the_grace_period,
+        a_peer_takes_the_presence_that_an_agent_reports,
         NULL,
     };
 
