@@ -562,6 +562,19 @@ START_TEST(without_an_address_this_hosts_nodes_are_not_blamed_either)
 }
 END_TEST
 
+START_TEST(this_hosts_nodes_are_told_as_usual_once_the_address_is_back)
+{
+    start_on(HERE, HERE);
+    yk_history_network(history, false, NULL, rig.now);
+    set_cable(false);
+    pass(20);
+    tv.role = YK_ROLE_NONE;
+    pass(6);
+    expect(LOST "tv Offline: last seen 7.0 s ago; last state: active [offline]\n");
+    stop();
+}
+END_TEST
+
 START_TEST(a_fault_that_screens_show_does_not_end_in_a_gap)
 {
     start_on(HERE, 2);
@@ -711,6 +724,7 @@ int main(void)
                                   this_hosts_nodes_are_told_throughout_a_gap,
                                   this_hosts_screen_learns_after_a_gap_that_its_source_has_died,
                                   without_an_address_this_hosts_nodes_are_not_blamed_either,
+                                  this_hosts_nodes_are_told_as_usual_once_the_address_is_back,
                                   a_fault_that_screens_show_does_not_end_in_a_gap,
                                   a_switch_whose_answer_a_gap_may_hide_has_not_failed,
                                   a_clock_that_is_set_back_is_a_gap_while_frames_are_dropped,
