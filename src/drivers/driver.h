@@ -173,7 +173,7 @@ struct yk_driver_ops {
     /* Fills in what is known of the stream that a consumer shows; `stream` is zeroed. NULL in
      * drivers that know nothing of it. */
     void (*see_stream)(void *self, struct yk_stream_seen *stream);
-    /* While a user's program fails, writes the last line that it has printed; `line` starts empty.
+    /* While a user's program fails, quotes its last line with yk_process_quote; `line` starts empty.
      * Only the tools of this host get it. NULL in drivers that run no such program. */
     void (*last_line)(void *self, char line[YK_PROCESS_QUOTE_MAX]);
     /* Makes the encoder send a key frame now, because a screen waits for a picture. Called at most

@@ -62,7 +62,7 @@ static void repeat(struct yk_agent_node *node, struct yk_history_entry entry)
         snprintf(others, sizeof others, " (and for %u more)", count);
     }
     yk_driver_host_last_line(&node->host, line);
-    if (line[0] != '\0') { /* `yoke report` cuts the line after "command printed" */
+    if (line[0] != '\0') {
         snprintf(quote, sizeof quote, "; its command printed \"%s\"", line);
     }
     yk_log_kind_from(&shared, YK_LOG_WARNING, "unresolved", "unresolved%s: %s%s", others,

@@ -84,4 +84,4 @@ def test_what_it_leaves_in_the_background_goes_on_and_is_collected(lab):
 
 def test_its_last_words_are_the_reason(lab):
     dec, _ = told_decoder(lab, "echo 'no such lamp' >&2; exit 3")
-    dec.process.wait_log("on_change: exit status 3: no such lamp")
+    dec.process.wait_log("on_change: exit status 3: >> no such lamp")

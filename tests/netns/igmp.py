@@ -233,7 +233,7 @@ def test_the_last_words_of_a_player_are_the_reason_on_its_host(lab):
 
     def is_said():  # not in the moment when it is started again
         why = dec.yoke("why", "dec").out
-        return "sh exited with status 1" in why and 'printed "No display: set DISPLAY"' in why
+        return "sh exited with status 1" in why and 'printed ">> No display: set DISPLAY"' in why
     wait_for("why says it", is_said, explain=lambda: dec.yoke("why", "dec").out)
 
 
@@ -245,7 +245,7 @@ def test_a_player_that_talks_all_day_does_not_fill_the_log(lab):
     case.wait_both(enc, dec)
     case.pair(dec, "dec", "enc")
     wait_for("it has said it all", done.exists)
-    true("sh output: error while decoding" in dec.process.log(), "the log has the first ones")
+    true("sh output: >> error while decoding" in dec.process.log(), "the log has the first ones")
     true(len(dec.process.log()) < 20000, f"the log has {len(dec.process.log())} bytes")
 
 

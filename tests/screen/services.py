@@ -90,6 +90,23 @@ def test_an_interrupted_removal_or_start_leaves_the_unit_enabled_and_running(lab
     box.cut_power()
 
 
+def test_a_report_has_the_agents_journal_without_what_commands_have_printed(lab):
+    need_everything()
+    box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", pattern="yoke_*.deb"))
+    box.run("apt install ./yoke*.deb && yoke add source sat --stream 239.10.0.5:5004")
+    drop_in = "/run/systemd/system/yoke-agent@sat.service.d"
+    restart = "systemctl daemon-reload && systemctl restart yoke-agent@sat"
+    # The unit of 0.9.0 has this identifier, and its agent marks nothing.
+    box.run(f"mkdir {drop_in} && printf '[Service]\\nSyslogIdentifier=yoke\\nExecStartPre=echo sh output: zq9\\n' "
+            f">{drop_in}/old.conf && {restart}")
+    box.run(f"""rm -r {drop_in} && sed -i '1s/{{/{{"on_change": ["echo", "zq9"],/' /etc/yoke/sat.json && {restart}""")
+    for line in ("sh output: zq9", "on_change output: >> zq9"):
+        wait_for(line, lambda: line in box.run("journalctl -u yoke-agent@sat"), explain=lambda: box.run("journalctl -n 40"))
+    report = box.run("yoke report")
+    true("zq9" not in report and "on_change output: >> [removed]" in report and "Started yoke-agent@sat" in report, report)
+    box.cut_power()
+
+
 def test_a_reload_fails_for_an_invalid_file_and_is_applied_without_a_state(lab):
     need_everything()
     box = machine.Machine(lab.host("box"), machine.prepare(lab.dir / "debian", BUILD / "deb", pattern="yoke_*.deb"))

@@ -146,12 +146,12 @@ class Changing:
         self.does("echo 'rtsp://admin:Hunter2@camera: unknown name'; exit 1")
         wait_lines(log, "unknown name", levels=["warning"])
         self.clock.leap(3600)
-        wait_lines(log, "unresolved", 'its command printed "rtsp://camera: unknown name"', levels=["warning"])
+        wait_lines(log, "unresolved", 'its command printed ">> rtsp://camera: unknown name"', levels=["warning"])
         wait_lines(log, " output: ", "unknown name", count=2)
         equal(warnings(log, "Hunter2"), [], "warnings with a password")
 
         self.does(f"echo 'continuing without sound'; {works}")
-        wait_lines(log, " output: continuing without sound")
+        wait_lines(log, " output: >> continuing without sound")
 
 
 def test_each_new_cause_of_an_encoder_is_logged_once(lab):

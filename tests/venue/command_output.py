@@ -1,6 +1,7 @@
 """What a configured command prints stays on its host. A tuner's channel names leave it without the secrets of URLs."""
 
 import json
+import os
 import re
 import sys
 
@@ -8,10 +9,12 @@ import agent
 import api
 import case
 from api import Client
+from box import Box
 from case import equal, exits, true
 from control import Control
 from lab import Lab, wait_for
 from node_folder import Folder
+from report import install
 from switchers import add_scripted
 from webhook import DIRECT, Webhook
 
@@ -21,7 +24,7 @@ SHORT = "rtsp://10.77.0.50:554/..."
 LOGIN = "admin:Swordfish"  # outside a URL, so yoke cannot recognize it
 PRINT = f"echo 'curl -u {LOGIN} {URL}: Connection refused'"
 FAILS, PRINTS = ["sh", "-c", f"{PRINT}; exit 1"], ["sh", "-c", PRINT]
-QUOTE = f"curl -u {LOGIN} {SHORT}: Connection refused"
+QUOTE = f">> curl -u {LOGIN} {SHORT}: Connection refused"
 TELEMETRY_PORT = 9760
 ANNOUNCED = {
     "gate": "sh exited with status 1 .*; see the log of yoke-agent@gate on its host",
@@ -70,6 +73,14 @@ def has_secret(text: str) -> bool:
     return SECRET in text or LOGIN in text
 
 
+def report_of(lab: Lab, logs: list[str]) -> str:
+    """Returns the report of a host that has these logs in its journal."""
+    box = Box(lab, "reader")
+    (box.host.root / "run/journal").write_text("".join(logs))
+    install(box, journalctl="cat /run/journal")
+    return exits(box.yoke("report", env={"PATH": f"/run/bin:{os.environ['PATH']}"}), 0, "report").out
+
+
 def test_no_frame_answer_alert_or_metric_has_a_commands_secret(lab: Lab) -> None:
     observer, office = case.observe(lab), lab.host("office")
     visitor = case.join(lab, lab.host("visitor"), "visitor", None, key=None)
@@ -83,7 +94,7 @@ def test_no_frame_answer_alert_or_metric_has_a_commands_secret(lab: Lab) -> None
     for one in agents:
         if one.id.endswith(("tuner", "display")):  # their frames have only a fault code
             one.process.wait_log(QUOTE)
-    gate.process.wait_log("on_change: exit status 1: curl")
+    gate.process.wait_log("on_change: exit status 1: >> curl")
     observer.wait("the channel's name", None, "iptv", lambda body: SHORT in json.dumps(body))
 
     def overheard() -> str:
@@ -101,6 +112,15 @@ def test_no_frame_answer_alert_or_metric_has_a_commands_secret(lab: Lab) -> None
     true("matrix" in telemetry, telemetry)
     elsewhere = agent.yoke(office, "why", "matrix", "--psk-file", gate.key_file, "--interface", "eth0").out
     true("failed with exit status 1" in elsewhere, elsewhere)
+    assert folder.process is not None
+    report = report_of(lab, [folder.process.log(), *(one.process.log() for one in agents)])
+    for fact in (
+        "matrix: the program failed",
+        "on_change output",
+        'display: the "on" command',
+        'tuner: the "status" command printed',
+    ):
+        true(fact in report, f"{fact!r} is missing: {report}")
     places = {
         **answers,
         "frames": overheard(),
@@ -108,11 +128,11 @@ def test_no_frame_answer_alert_or_metric_has_a_commands_secret(lab: Lab) -> None
         "the server's log": control.process.log(),
         "the agent's telemetry": telemetry,
         "yoke why on another host": elsewhere,
+        "the report": report,
     }
     equal([place for place, text in places.items() if has_secret(text)], [], "places with a secret")
-    true(f"sh output: curl -u {LOGIN} {URL}" in gate.process.log(), "the local log has lost the whole line")
+    true(f"sh output: >> curl -u {LOGIN} {URL}" in gate.process.log(), "the local log has lost the whole line")
     true(f" s: {QUOTE}" in gate.process.log(), "the local log has lost the reason")
-    assert folder.process is not None
     true(f"failed with exit status 1: {QUOTE}" in folder.process.log(), "the local log has lost the switcher's reason")
 
 

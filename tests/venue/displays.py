@@ -33,7 +33,7 @@ def test_commands_switch_and_a_status_command_reads_back(lab: Lab) -> None:
     state.write_text("standby\n")
     reload(tv)
     wait_display(tv, "unknown", "display-control-failed")
-    tv.process.wait_log('printed "standby"; its last line must be')
+    tv.process.wait_log('printed ">> standby"; its last line must be')
     set_power(tv, "")
     wait_display(tv, None)
 
@@ -57,7 +57,7 @@ def test_a_command_that_fails_is_reported_and_retried(lab: Lab) -> None:
     case.true('"/absent/tv" cannot be started; install' in case.run_agent(tv, "--check").err, "--check names it")
     set_power(tv, "off")
     case.equal(wait_display(tv, "unknown", "display-control-failed")["state"], "idle", "the node's state")
-    tv.process.wait_log('the "off" command failed with exit status 2: ls: cannot access')
+    tv.process.wait_log('the "off" command failed with exit status 2: >> ls: cannot access')
     cable.touch()
     wait_display(tv, "unknown")
     set_power(tv, "on")

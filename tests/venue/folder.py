@@ -128,7 +128,7 @@ def test_a_reload_changes_key_and_hooks_of_all_nodes(lab: Lab) -> None:
         "all hooks ran",
         lambda: calls.exists() and {f"{one} sky-2" for one in ids} <= set(calls.read_text().splitlines()),
     )
-    process.wait_log("tv-3: on_change output: hello")
+    process.wait_log("tv-3: on_change output: >> hello")
 
 
 def test_all_nodes_follow_the_clock_and_return_with_the_network(lab: Lab) -> None:

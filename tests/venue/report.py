@@ -23,7 +23,9 @@ unknown input admin:zq9@camera
 Authorization: Basic zq9
 code 7ZQ9-M9XD-4TFB.
 a.json: invalid token near '"zq9'
-ffmpeg output: zq9
+"""
+# An agent of 0.9.0 has logged these with the identifier "yoke", and without a mark.
+UNMARKED = """ffmpeg output: zq9
 ffmpeg exited with status 1 after 0.1 s: zq9
 the "on" command failed with exit status 1: zq9; check it
 the "status" command printed "zq9"
@@ -31,6 +33,11 @@ bar: the program printed no line OUTPUT=INPUT: zq9
 bar: the program printed more than 10000 lines: zq9
 unresolved: Failed: sh exited with status 1 after 0.1 s [process-failed]; its command printed "zq9"
 """
+JOURNALCTL = """echo "$@"
+case "$*" in *--unit=yoke-agent@*)
+    case "$* " in *"--identifier=yoke "*) cat /run/unmarked ;; *--identifier=*) ;; *) cat /run/unmarked ;; esac
+esac
+cat /run/journal"""
 HARMLESS = (
     "a: yoke-encoder output: rtsp://10.0.5.30:554/...: wrong or missing user name or password; correct it",
     "Started yoke-agent@box-7kq2m9xd-test.service - yoke agent for box-7kq2m9xd-test.",
@@ -86,12 +93,18 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
         driver={"type": "igmp", "command": ["sh", "-c", "echo zq9; exit 1"]},
         media={"group": "239.10.0.5", "port": 5004},
     ).commission()
+    box.node(
+        "sat",
+        "producer",
+        media={"of": "sat"},
+        tuner={"type": "command", "tune": ["echo", "{channel}"], "status": ["echo", "zq9"]},
+    ).commission()
     gate = box.host.spawn("gate", [agent.YOKE, "agent", "--config", "/etc/yoke/gate.json"])
     gate.wait_log("exited with status 1")
     hall = box.host.spawn("hall", [agent.YOKE, "agent", "--config", "/etc/yoke/hall.json"])
     (box.state.parent / "yoke-control").mkdir()
     server = box.host.spawn("control", [agent.YOKE, "control"])
-    hall.wait_log("exit status 1: zq9")
+    hall.wait_log("exit status 1: >> zq9")
     server.wait_log("#token=")
     server.end()
     secrets = [
@@ -110,6 +123,7 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
     ).commission()
     journal = [
         hall.log(),
+        gate.log(),
         server.log(),
         FORMER,
         *HARMLESS,
@@ -118,7 +132,8 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
         "",
     ]
     (box.host.root / "run/journal").write_bytes("\n".join(journal).encode() + b"\x1b[2J\xff\n")
-    install(box, journalctl='echo "$@"; cat /run/journal', ip="exit 127")
+    (box.host.root / "run/unmarked").write_text(UNMARKED)
+    install(box, journalctl=JOURNALCTL, ip="exit 127")
 
     text = exits(box.yoke("report", env={"PATH": f"/run/bin:{os.environ['PATH']}"}), 0, "report").out
     hall.end()
@@ -138,6 +153,9 @@ def test_a_report_has_the_facts_and_no_secret(lab: Lab) -> None:
         "not valid JSON",
         "yoke why hall",
         "yoke why gate",
+        "gate's command printed \">> [removed]",
+        "sh output: >> [removed]",
+        "tuner: raw answer to status: >> [removed]",
         "display: off",
         "not tested: switching",
         "admin sign-in link",

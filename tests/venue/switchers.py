@@ -199,7 +199,7 @@ def test_one_refused_switch_does_not_fail_the_others_of_its_run(lab: Lab) -> Non
         "refuses 1=3: its program failed with exit status 1; see the log of yoke-appliances",
         "wrong-channel",
     )
-    true("printed \"the matrix replied 'ERROR'\"" in folder.yoke("why", "tv-1").out, "the last line")
+    true("printed \">> the matrix replied 'ERROR'\"" in folder.yoke("why", "tv-1").out, "the last line")
     folder.wait_active("tv-2", "tv-3", "tv-4")
     matrix.refused = set()
     folder.wait_active("tv-1")
@@ -228,7 +228,7 @@ def test_a_bad_program_is_named_and_delays_no_other_switcher(lab: Lab) -> None:
     for name, (_, text) in {**failures, "missing": ("", "cannot be started: No such file")}.items():
         wait_fault(folder, name, text, "device-offline")
     for name, line in (("mute", "out = in"), ("failing", "no login")):
-        true(f'printed "{line}"' in folder.yoke("why", name).out, f"the last line of {name}")
+        true(f'printed ">> {line}"' in folder.yoke("why", name).out, f"the last line of {name}")
     true("compare the output's name" in folder.yoke("why", "omitting").out, "the remedy")
     equal((process.end(), lab.strays()), (0, []), "the agent's exit status, and the processes that it has left")
 

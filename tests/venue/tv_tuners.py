@@ -111,7 +111,7 @@ def test_boxes_are_tuned_once_and_say_why_not(lab: Lab) -> None:
         [{"assumed": True, "channel": "6"}] * 2 + [{}],
         "without a status",
     )
-    process.wait_log("failed with exit status 1: no blaster; run it as the agent's user")
+    process.wait_log("failed with exit status 1: >> no blaster; run it as the agent's user")
     for answer in ("65 (unknown-channel)", "75 (busy)"):
         true(f'"tune" command failed with exit status {answer}\n' in process.log(), f"{answer} has no advice")
 

@@ -207,8 +207,7 @@ static void last_line(void *context, char line[YK_PROCESS_QUOTE_MAX])
 {
     const struct yk_switcher_member *member = &((const struct switcher_node *)context)->member;
 
-    snprintf(line, YK_PROCESS_QUOTE_MAX, "%s",
-             yk_switcher_last_line(yk_switcher_of(member), &member->output));
+    yk_process_quote(line, yk_switcher_last_line(yk_switcher_of(member), &member->output));
 }
 
 static void close_screen(void *context, void (*closed)(void *host))

@@ -62,7 +62,7 @@ static void end_run(struct yk_switcher_runner *runner, const char *failure)
         yk_run_log_step(&runner->log, env, is_retry, YK_LOG_WARNING, "%s: the program %s%s%s",
                         switcher->name.text, switcher->failure.cause,
                         switcher->failure.last_line[0] != '\0' ? ": " : "",
-                        switcher->failure.last_line);
+                        YK_PROCESS_QUOTE(switcher->failure.last_line));
     } else if (was_down) {
         env->log(env->host, YK_LOG_INFO, "%s: responds again", switcher->name.text);
     }
@@ -103,7 +103,8 @@ static void read_line(struct yk_switcher_runner *runner, const char *line)
     struct yk_switcher *switcher = &runner->switcher;
 
     if (!yk_switcher_read_line(switcher, line) && has_failed(switcher) && runner->left == NULL) {
-        yk_run_log_output(&runner->log, env_of(runner), true, switcher->name.text, line);
+        yk_run_log_output(&runner->log, env_of(runner), true, switcher->name.text, YK_OUTPUT_MARK,
+                          line);
     }
 }
 
@@ -118,7 +119,7 @@ static void on_process(void *owner, enum yk_process_event event, const char *tex
     } else if (event == YK_PROCESS_OUTPUT && ++runner->lines > LINES_MAX) {
         yk_process_stop(runner->process);
     } else if (event == YK_PROCESS_OUTPUT) {
-        read_line(runner, YK_PROCESS_QUOTE(text));
+        read_line(runner, YK_PROCESS_REDACT(text));
     }
 }
 

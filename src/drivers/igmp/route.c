@@ -274,13 +274,19 @@ static void process_overdue(struct yk_igmp *self)
     yk_igmp_report(self, YK_REPORT_ERROR, YK_FAULTS(YK_FAULT_PROCESS_FAILED), why.text);
 }
 
+/* yoke's encoder prints no secrets. */
+static const char *mark_of(const struct yk_igmp *self)
+{
+    return self->encoder != NULL ? "" : YK_OUTPUT_MARK;
+}
+
 static void process_ended(struct yk_igmp *self, const char *how)
 {
     const struct yk_process_end *end = yk_process_end(self->process);
     bool started = end->way != YK_PROCESS_UNSTARTED;
     char reason[YK_PROCESS_HOW_MAX];
 
-    yk_process_with_last_line(reason, self->process);
+    yk_process_with_last_line(reason, self->process, mark_of(self));
     self->is_retrying = self->encoder != NULL && end->way == YK_PROCESS_EXITED &&
                         end->number == YK_EXIT_NOT_YET &&
                         yk_igmp_encoder_restart_soon(self->encoder);
@@ -323,7 +329,7 @@ static void on_process(void *context, enum yk_process_event event, const char *t
     switch (event) {
     case YK_PROCESS_OUTPUT:
         yk_run_log_output(&self->runs.log, &self->env, is_retry(self),
-                          yk_process_name(self->process), text);
+                          yk_process_name(self->process), mark_of(self), text);
         break;
     case YK_PROCESS_SETTLED:
         yk_igmp_report_state(self);

@@ -68,9 +68,18 @@ static void copy_text(char *out, size_t capacity, const char *text, size_t size)
     out[used] = 0;
 }
 
-const char *yk_process_quote(char out[YK_PROCESS_QUOTE_MAX], const char *line)
+const char *yk_process_redact(char out[YK_PROCESS_QUOTE_MAX], const char *line)
 {
     return yk_url_redact_all(out, YK_PROCESS_QUOTE_MAX, line, strlen(line) >= YK_PROCESS_LINE_MAX);
+}
+
+const char *yk_process_quote(char out[YK_PROCESS_QUOTE_MAX], const char *line)
+{
+    out[0] = '\0';
+    if (line[0] != '\0') {
+        yk_append(out, YK_PROCESS_QUOTE_MAX, "", YK_OUTPUT_MARK "%s", YK_PROCESS_REDACT(line));
+    }
+    return out;
 }
 
 static void end_line(struct yk_process *process)
@@ -412,11 +421,12 @@ const char *yk_process_name(const struct yk_process *process)
 }
 
 const char *yk_process_with_last_line(char out[YK_PROCESS_HOW_MAX],
-                                      const struct yk_process *process)
+                                      const struct yk_process *process, const char *mark)
 {
     snprintf(out, YK_PROCESS_HOW_MAX, "%s", process->how);
     if (process->end.last_line[0] != 0) {
-        yk_append(out, YK_PROCESS_HOW_MAX, ": ", "%s", YK_PROCESS_QUOTE(process->end.last_line));
+        yk_append(out, YK_PROCESS_HOW_MAX, ": ", "%s%s", mark,
+                  YK_PROCESS_REDACT(process->end.last_line));
     }
     return out;
 }

@@ -16,8 +16,11 @@
 #define YK_PROCESS_OVERDUE_MS (YK_KEEPER_TERM_MS + 400) /* from SIGTERM until the end is overdue */
 #define YK_PROCESS_NAME_MAX 64  /* bytes of the program's name in messages */
 #define YK_PROCESS_LINE_MAX 200 /* bytes kept of a line that the command writes */
-#define YK_PROCESS_QUOTE_MAX (2 * YK_PROCESS_LINE_MAX + 1) /* "..." can make a short URL longer */
-#define YK_PROCESS_HOW_MAX 512                             /* bytes of a sentence about its end */
+/* Precedes a command's output in every message. `yoke report` cuts its lines there. */
+#define YK_OUTPUT_MARK ">> "
+/* "..." can make a short URL longer */
+#define YK_PROCESS_QUOTE_MAX (sizeof YK_OUTPUT_MARK + 2 * YK_PROCESS_LINE_MAX)
+#define YK_PROCESS_HOW_MAX 512 /* bytes of a sentence about its end */
 
 struct yk_process;
 
@@ -55,6 +58,9 @@ struct yk_process_end {
 };
 
 /* Writes a line of a command's output without the secrets of URLs. Other secrets remain. */
+const char *yk_process_redact(char out[YK_PROCESS_QUOTE_MAX], const char *line);
+#define YK_PROCESS_REDACT(line) yk_process_redact((char[YK_PROCESS_QUOTE_MAX]){0}, (line))
+/* The same for a message: the mark precedes the line, unless that is empty. */
 const char *yk_process_quote(char out[YK_PROCESS_QUOTE_MAX], const char *line);
 #define YK_PROCESS_QUOTE(line) yk_process_quote((char[YK_PROCESS_QUOTE_MAX]){0}, (line))
 
@@ -78,9 +84,9 @@ enum yk_process_state yk_process_state(const struct yk_process *process);
 pid_t yk_process_id(const struct yk_process *process);
 /* The program's name without its directory. */
 const char *yk_process_name(const struct yk_process *process);
-/* Writes the sentence of the event ENDED, followed by the last line of output. For a user's program,
- * that must stay on this host. To be used during that event. */
+/* Writes the sentence of the event ENDED, followed by `mark` and the last line of output. The mark is
+ * "" only for a program whose output may be announced. To be used during that event. */
 const char *yk_process_with_last_line(char out[YK_PROCESS_HOW_MAX],
-                                      const struct yk_process *process);
+                                      const struct yk_process *process, const char *mark);
 /* How the process ended. To be used during the event ENDED. */
 const struct yk_process_end *yk_process_end(const struct yk_process *process);

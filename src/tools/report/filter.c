@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/escape.h"
+#include "base/process.h"
 #include "report/files.h"
 
 #define REMOVED "[removed]"
@@ -13,23 +14,17 @@
 #define HOST "[][a-z0-9.:_-]*"
 
 /* The line ends where the first group of a pattern ends. */
-static const struct rule {
-    const char *pattern;
-    bool spares_encoder; /* which shortens URLs itself */
-} rules[] = {
+static const char *const rules[] = {
     /* A URL with more than a host, unless yk_url_redact has shortened it. */
-    {"(://)(.+@|@?" HOST "([^][a-z0-9.:_/@ \"',;)-]|/[^. ]|/\\.[^.]|/\\.\\.[^.]))", false},
-    {"(^| )[^ ]+:[^ /]+@", false},
-    {"((pass(word|phrase|wd)?|pwd|secret|token|key|psk)(=|\" *:)|bearer |authorization:|cookie:)",
-     false},
+    "(://)(.+@|@?" HOST "([^][a-z0-9.:_/@ \"',;)-]|/[^. ]|/\\.[^.]|/\\.\\.[^.]))",
+    "(^| )[^ ]+:[^ /]+@",
+    "((pass(word|phrase|wd)?|pwd|secret|token|key|psk)(=|\" *:)|bearer |authorization:|cookie:)",
     /* Keys, tokens, invitations and adoption codes. */
-    {"(^|[^a-z0-9+])[a-z0-9+]{28}", false},
-    {"(^|[^a-z0-9-])[a-z0-9]{4}-[a-z0-9]{4}-[a-z0-9]{4}($|[^a-z0-9-])", false},
+    "(^|[^a-z0-9+])[a-z0-9+]{28}",
+    "(^|[^a-z0-9-])[a-z0-9]{4}-[a-z0-9]{4}-[a-z0-9]{4}($|[^a-z0-9-])",
     /* Quotations from a damaged file, and what the user's own commands print. */
-    {"( near )'", false},
-    {"([^ ] output: | after [0-9.]+ s: )", true},
-    {"( printed (no line OUTPUT=INPUT|more than [0-9]+ lines): )", false},
-    {"((exit status [0-9]+|signal [0-9]+|was killed): |command printed )", false},
+    "( near )'",
+    "(" YK_OUTPUT_MARK ")",
 };
 #define RULE_COUNT (sizeof rules / sizeof *rules)
 
@@ -76,7 +71,7 @@ static void learn_document(const char *path)
 void yk_filter_open(void)
 {
     for (size_t i = 0; i < RULE_COUNT; i++) {
-        if (regcomp(&compiled[i], rules[i].pattern, REG_EXTENDED | REG_ICASE) != 0) {
+        if (regcomp(&compiled[i], rules[i], REG_EXTENDED | REG_ICASE) != 0) {
             abort(); /* out of memory */
         }
     }
@@ -96,7 +91,6 @@ void yk_filter_close(void)
 
 const char *yk_filter_line(char out[YK_FILTER_LINE_MAX], const char *line)
 {
-    bool is_encoder = strstr(line, " yoke-encoder ") != NULL;
     size_t size = strlen(line);
     const char *secret;
     json_t *unused;
@@ -104,8 +98,7 @@ const char *yk_filter_line(char out[YK_FILTER_LINE_MAX], const char *line)
     for (size_t i = 0; i < RULE_COUNT; i++) {
         regmatch_t found[2];
 
-        if (!(is_encoder && rules[i].spares_encoder) &&
-            regexec(&compiled[i], line, 2, found, 0) == 0 && (size_t)found[1].rm_eo < size) {
+        if (regexec(&compiled[i], line, 2, found, 0) == 0 && (size_t)found[1].rm_eo < size) {
             size = (size_t)found[1].rm_eo;
         }
     }

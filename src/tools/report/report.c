@@ -19,6 +19,11 @@
 #define LOG(title, ...)                                                                     \
     COMMAND(title, "journalctl", "--no-pager", "--no-hostname", "--reverse", "--lines=200", \
             "--output=short-iso", __VA_ARGS__)
+/* Only the agents run the user's commands. Entries with other identifiers are left out, because they
+ * may have unmarked output: those of an agent of 0.9.0 or earlier, or of a command itself. */
+#define AGENTS                                                                  \
+    "--unit=yoke-agent@*", "--unit=yoke-appliances", "--identifier=yoke-agent", \
+        "--identifier=systemd", "--identifier=systemd-coredump", "--identifier=(yoke)"
 
 /* The members whose values are shown, by the last part of their names. Those of a source are in
  * encoder_members.h. */
@@ -162,9 +167,8 @@ static int run_report(const struct yk_options *options)
     yk_report_self_test();
 
     yk_report_section("Logs, newest first", 10, 256);
-    LOG("Agents", "--unit=yoke-agent@*", "--unit=yoke-appliances");
-    LOG("Devices' answers to commands", "--unit=yoke-agent@*", "--unit=yoke-appliances",
-        "--grep=raw answer");
+    LOG("Agents", AGENTS);
+    LOG("Devices' answers to commands", AGENTS, "--grep=raw answer");
     LOG("Players", "--unit=yoke-screen@*", "--unit=yoke-x", "--unit=yoke-gateway");
     LOG("Servers", "--unit=yoke-control", "--unit=yoke-preview", "--unit=yoke-relay",
         "--unit=yoke-web@*");

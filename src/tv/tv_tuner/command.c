@@ -34,8 +34,8 @@ static void read_status(const char *line, struct yk_tv_answer *answer)
         char name[YK_PROCESS_LINE_MAX + 1];
 
         snprintf(name, sizeof name, "%.*s", (int)second.size, (const char *)second.data);
-        yk_tuned_set_texts(&answer->seen, yk_slice_of(YK_PROCESS_QUOTE(name)),
-                           yk_slice_of(YK_PROCESS_QUOTE(rest)));
+        yk_tuned_set_texts(&answer->seen, yk_slice_of(YK_PROCESS_REDACT(name)),
+                           yk_slice_of(YK_PROCESS_REDACT(rest)));
     } else if (!answer->seen.is_standby && strcmp(line, "unknown") != 0) {
         answer->result = YK_TUNE_FAILED;
         yk_append(answer->text, sizeof answer->text, "",
@@ -51,7 +51,7 @@ static void answer_for(const struct commands *self, const struct yk_process_end 
     struct yk_tv_answer answer = {.result = YK_TUNE_DONE};
     int status = end->way == YK_PROCESS_EXITED ? end->number : 0;
 
-    self->env.raw(self->env.owner, name, end->last_line);
+    self->env.raw(self->env.owner, name, YK_PROCESS_QUOTE(end->last_line));
     if (status == EX_DATAERR || status == EX_TEMPFAIL) { /* the command itself works */
         answer.result = status == EX_DATAERR ? YK_TUNE_UNKNOWN_CHANNEL : YK_TUNE_BUSY;
         (void)yk_device_command_describe(name, end, answer.text, sizeof answer.text);

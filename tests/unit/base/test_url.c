@@ -31,8 +31,8 @@ START_TEST(each_url_loses_its_secrets_and_the_rest_stays)
     };
 
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        ck_assert_str_eq(YK_PROCESS_QUOTE(cases[i][0]), cases[i][1]);
-        ck_assert_str_eq(YK_PROCESS_QUOTE(cases[i][1]), cases[i][1]);
+        ck_assert_str_eq(YK_PROCESS_REDACT(cases[i][0]), cases[i][1]);
+        ck_assert_str_eq(YK_PROCESS_REDACT(cases[i][1]), cases[i][1]);
     }
 }
 END_TEST
