@@ -67,9 +67,9 @@ static bool check_conflicts(const struct yk_peers *peers, const struct yk_config
         other = yk_peers_with_media(peers, (struct yk_slice){config->media, config->media_size},
                                     yk_peers_is_live(peers, &config->id) ? self : NULL);
     }
-    return other == NULL ||
-           yk_refuse_same_stream(why, YK_EXIT_CONFIG, peers, other,
-                                 "stream in \"media\", or stop that source if this one replaces it");
+    return other == NULL || yk_refuse_same_stream(
+                                why, YK_EXIT_CONFIG, peers, other,
+                                "stream in \"media\", or stop that source if this one replaces it");
 }
 
 bool yk_conflict_check_admit(struct yk_conflict_check *check, const struct yk_config *config,
