@@ -102,6 +102,21 @@ START_TEST(staff_delay_their_own_screens_and_the_others_run_on_time)
 END_TEST
 
 /* A repair lets each schedule count from its own time, here 01:40. */
+START_TEST(a_delayed_part_does_not_hide_that_a_crash_has_cut_the_run_off)
+{
+    open_two_rooms();
+    DOES("tom POST /schedules/close/delay {'minutes':30}", "tv-10");
+    bar_node("tv-1")->is_deaf = true;
+    trace_reach("2027-01-16T01:00Z");
+    trace_restart();
+    ck_assert_str_eq(LAST("close", "result"), "partial");
+    trace_reach("2027-01-16T01:30Z");
+    SHOWS("tv-10", "news");
+    ck_assert_str_eq(LAST("close", "result"), "partial");
+    MENTIONS(LAST("close", "text"), "stopped before the screens had confirmed");
+}
+END_TEST
+
 START_TEST(after_a_repair_only_the_delays_that_have_not_ended_run)
 {
     open_two_rooms();
@@ -427,6 +442,7 @@ int main(void)
 {
     const TTest *const tests[] = {a_run_in_the_night_belongs_to_the_day_before,
                                   staff_delay_their_own_screens_and_the_others_run_on_time,
+                                  a_delayed_part_does_not_hide_that_a_crash_has_cut_the_run_off,
                                   after_a_repair_only_the_delays_that_have_not_ended_run,
                                   a_skip_is_no_failure_and_both_can_be_taken_back,
                                   an_open_page_follows_the_runs,

@@ -111,6 +111,17 @@ static void add(struct yk_control *control, json_int_t serial, yk_local_time due
                                   "count", run.count));
 }
 
+void yk_history_settle_last(struct yk_control *control, json_int_t serial)
+{
+    json_t *last = yk_schedule_last(control, serial);
+    struct yk_past_run run = read_run(last, false);
+
+    if (run.exists) {
+        json_object_update_new(last, json_pack("{s:s, s:s*}", "result",
+                                               yk_run_result_name(run.result), "text", run.text));
+    }
+}
+
 void yk_history_keep_last(struct yk_control *control, json_int_t serial)
 {
     struct yk_past_run last = read_run(yk_schedule_last(control, serial), false);

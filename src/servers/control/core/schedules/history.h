@@ -32,3 +32,5 @@ bool yk_past_run_has_effect(struct yk_past_run run);
 /* To be called before `last` is replaced. */
 void yk_history_keep_last(struct yk_control *control, json_int_t serial);
 void yk_history_add_missed(struct yk_control *control, json_int_t serial, yk_local_time due);
+/* Stores as partial a last run that a crash has cut off. To be called before another part starts. */
+void yk_history_settle_last(struct yk_control *control, json_int_t serial);

@@ -69,6 +69,7 @@ void yk_report_started(struct yk_control *control, const struct yk_schedule *sch
     yk_lost_screens_find(control, schedule, yk_object_in(progress, YK_LOST_SCREENS));
     yk_run_channels_expect(progress, run, request);
     yk_unanswered_expect(progress, run->due, request);
+    yk_history_settle_last(control, schedule->serial);
     if (run->delay_ms > 0 && has_failed_since(yk_schedule_last(control, schedule->serial), due)) {
         return;
     }
