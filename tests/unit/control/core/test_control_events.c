@@ -49,6 +49,20 @@ START_TEST(two_states_that_are_read_at_the_same_time_are_both_sent)
 }
 END_TEST
 
+START_TEST(a_device_that_returns_after_a_day_is_sent_at_once)
+{
+    trace_open();
+    for (size_t i = 0; i < BAR_NODES; i++) {
+        bar_power(bar.nodes[i].id, false);
+    }
+    bar_pass(YK_PEER_FORGET + YK_HOUR);
+    CALL("marc GET /events", "ok");
+    bar_power("seat", true);
+    bar_pass(SOON);
+    ck_assert_pstr_eq(yk_text_of(newest("screen", "seat"), "look"), "ok");
+}
+END_TEST
+
 START_TEST(a_site_at_rest_sends_nothing)
 {
     open_page();
@@ -127,6 +141,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         two_states_that_are_read_at_the_same_time_are_both_sent,
+        a_device_that_returns_after_a_day_is_sent_at_once,
         a_site_at_rest_sends_nothing,
         ages_are_sent_once_a_minute,
         the_site_is_sent_although_it_was_never_edited,

@@ -470,8 +470,9 @@ void yk_control_observed(struct yk_control *control)
 
         *change = control->observer.changes[i];
         yk_control_emit(control, YK_CONTROL_OBSERVED, NULL)->change = change;
+        /* To the observer, a device that returns after a day is new. */
         if (change->kind == YK_CHANGE_LOST || change->kind == YK_CHANGE_NODE_GONE ||
-            change->kind == YK_CHANGE_RETURNED) {
+            change->kind == YK_CHANGE_RETURNED || change->kind == YK_CHANGE_NODE_NEW) {
             yk_device_heard_change(control, &change->id);
         }
     }
