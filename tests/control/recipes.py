@@ -120,6 +120,25 @@ def test_a_ring_takes_back_only_its_own_switch(lab: Lab) -> None:
     bar.expect("door", "door")
 
 
+def test_a_talk_still_ends_after_the_doorbell_has_rung_twice(lab: Lab) -> None:
+    bar = Bar(lab)
+    for do_rings_overlap in (False, True):
+        talk = bar.control.call("POST", "/switch", {"screens": ["left"], "source": "news"})["request"]
+        first = bar.ring()
+        bar.expect("door", "door")
+        if not do_rings_overlap:
+            first.go_on().ends()
+            bar.expect("news", "sat")
+        second = bar.ring()
+        if do_rings_overlap:
+            first.go_on().ends()
+        bar.expect("door", "door")
+        second.go_on().ends()
+        bar.expect("news", "sat")
+        bar.control.call("POST", "/undo", {"request": talk})
+        bar.expect("sat", "sat")
+
+
 def test_two_doorbells_share_the_screens(lab: Lab) -> None:
     bar = Bar(lab)
     bar.control.call("PUT", "/salvos/Back%20door", {"lines": [{"screen": "left", "source": "yard"}]})

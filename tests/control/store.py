@@ -95,6 +95,34 @@ def test_a_database_that_is_full_read_only_locked_or_gone_stops_no_switch(lab):
     equal([row["what"] for row in control.call("GET", "/log?problems=false")["rows"]], ["lock"] + ["switch"] * 5, "the log")
 
 
+def undoes_by_number(control, screen):
+    """As the Undo button of a message does, and once more as after a lost response."""
+    request = control.call("POST", "/switch", {"screens": ["tv"], "source": "sat", "timeout_ms": 60000})["request"]
+    screen.wait_shows("sat")
+    control.call(*LOCK, 503)
+    for _ in range(2):
+        equal(outcomes(control.call("POST", "/undo", {"request": request, "timeout_ms": 60000})), {"tv": "saved"}, "undo")
+        screen.wait_shows(None)
+
+
+def test_a_request_is_undone_by_its_number_with_a_full_disk(lab):
+    control = Control(lab.host("office"))
+    control.host.run(["mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", control.folder])
+    _, screen = room(lab, control)
+    control.host.run(["sh", "-c", f"cat /dev/zero >{control.folder}/all; true"])
+    undoes_by_number(control, screen)
+
+
+def test_a_request_is_undone_by_its_number_with_a_damaged_database(lab):
+    control, screen = room(lab)
+    control.process.end()
+    good = control.database.read_bytes()
+    control.database.write_bytes(good[:4096] + b"\xaa" * (len(good) - 4096))
+    control.start().wait_heard("tv", "sat")
+    undoes_by_number(control, screen)
+    equal(control.call("POST", "/undo", {"request": 1}, 503)["error"], "database", "a number that needs the log")
+
+
 def test_a_damaged_or_newer_database_is_left_as_it_is(lab):
     control, _ = room(lab)
     control.process.end()

@@ -97,7 +97,7 @@ CONTROL_MUTANTS = [
     Mutant(
         "undo-overrides-a-later-setting",
         "switching/setting_undo.c",
-        "state->origins[key].panel != undo->panel",
+        "(is_own ? origin->others : origin->request) > undo->undoes",
         "false",
     ),
     # schedules

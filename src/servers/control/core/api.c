@@ -335,9 +335,8 @@ struct yk_call *yk_api_accept(struct yk_control *control, const struct yk_contro
 
 bool yk_api_needs_store(const struct yk_call *call)
 {
-    /* Undoing a given request looks it up in the log. */
     return call->api->needs == STORE || call->api->needs == EDIT ||
-           json_object_get(call->body, "request") != NULL;
+           (call->api->handle == yk_post_undo && yk_undo_needs_log(call));
 }
 
 static bool check_surface(struct yk_call *call)

@@ -191,7 +191,8 @@ START_TEST(nothing_goes_back_to_a_channel_that_yoke_did_not_set)
     CALL("anna POST /switch {'screens':['tv-1'],'previous':true}",
          "409 no-previous, tv-1> no-previous");
     ANSWER(bar_call("anna POST /undo {'request':%lld}", request), "tv-1> no-previous");
-    CALL("anna POST /undo", "tv-1> no-previous");
+    ANSWER(bar_call("marc POST /undo {'request':%lld}", request), "tv-1> no-previous");
+    CALL("anna POST /undo", "409 nothing-to-undo");
     SHOWS("tv-1", "sat");
     CALL("anna POST /switch {'screens':['tv-1'],'source':null}", "tv-1> saved");
     CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");

@@ -277,7 +277,7 @@ START_TEST(two_people_at_one_slider_make_two_rows_and_the_newest_wins)
     ck_assert_uint_eq(count_rows(), rows + 2);
     VOLUME("tv-1", 90);
     ck_assert_str_eq(trace_answer(NEWEST_ROW("root")), "tv-1 volume=90 saved");
-    CALL("anna POST /undo", "tv-1 volume=50 superseded");
+    CALL("anna POST /undo", "tv-1 volume=89 superseded");
     CALL("anna POST /undo", "409 nothing-to-undo");
 }
 END_TEST

@@ -343,6 +343,8 @@ START_TEST(undo_leaves_what_others_have_switched_or_locked)
     bar_pair("tv-10", "news");
     bar_pass(YK_SECOND);
     CALL("marc POST /undo", "tv-1> superseded, tv-2> locked, tv-10> superseded");
+    CALL("anna DELETE /locks/tv-2", "ok");
+    CALL("marc POST /undo", "tv-1> superseded, tv-2> saved, tv-10> superseded");
     CALL("marc POST /undo", "patio> saved");
 }
 END_TEST
@@ -384,7 +386,7 @@ START_TEST(a_row_is_put_back_with_the_rights_of_who_asks)
     CALL(SWITCH("anna", "tv-1", "news"), "tv-1>news saved");
     CALL(SWITCH("marc", "tv-2", "news"), "tv-2>news saved");
     ANSWER(bar_call("anna POST /undo {'request':%lld}", request),
-           "tv-1> saved, tv-2> superseded, tv-10> saved");
+           "tv-1> superseded, tv-2> superseded, tv-10> saved");
     CALL("anna POST /undo {'request':5}", "404 unknown");
 }
 END_TEST

@@ -10,6 +10,8 @@ void yk_post_identify(struct yk_call *call);
 
 /* undo.c */
 void yk_post_undo(struct yk_call *call);
+/* True when the call names a request that is not in the caller's own history. */
+bool yk_undo_needs_log(const struct yk_call *call);
 
 /* locks.c */
 void yk_put_locks(struct yk_call *call);

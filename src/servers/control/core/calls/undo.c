@@ -1,4 +1,5 @@
-/* The call that takes a request back. */
+/* The call that takes a request back (docs/reference/switching.md#undo). */
+#include <assert.h>
 #include <stdlib.h>
 
 #include "control/core/calls/handlers.h"
@@ -11,6 +12,8 @@
 #include "control/core/switching/switch_results.h"
 #include "control/core/switching/switching.h"
 #include "control/core/switching/walls.h"
+
+#define USED_STEPS_MAX 100
 
 /* Adds the line that takes a screen from `switched_to` back to `before`. NULL: it stays. */
 static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switch *undo,
@@ -36,55 +39,101 @@ static struct yk_switch_line *add_way_back(struct yk_call *call, struct yk_switc
     line->is_follower = screen->kind == YK_KIND_USB && !yk_sees_device(&call->rights, screen) &&
                         yk_move_may_release(undo, screen);
     rights = line->is_follower ? yk_route_rights(line) : call->rights;
-    /* Somebody else's undo leaves an older request there. */
-    if (yk_switch_admit(line, &rights) && goal->request <= undo->undoes &&
-        !yk_position_is_same(goal, switched_to) && !yk_position_is_same(goal, before)) {
+    if (yk_switch_admit(line, &rights) &&
+        (yk_is_switched_since(undo, screen) ||
+         (!yk_position_is_same(goal, switched_to) && !yk_position_is_same(goal, before)))) {
         yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
                          json_string("overridden by a later switch"));
     }
     return line->result == YK_RESULT_OPEN ? line : NULL;
 }
 
-static void release(struct yk_call *call, struct yk_switch *undo)
+static void admit(struct yk_call *call, struct yk_switch *undo)
 {
     yk_admit_walls(undo, YK_WALL_RESTORED);
     yk_admit_moves(undo);
     yk_admit_settings(undo, &call->rights);
     yk_undo_spare_settings(undo);
+}
+
+static bool has_result(const struct yk_switch *undo, enum yk_result result)
+{
+    const struct yk_switch_line *line = undo->lines;
+
+    while (line != NULL && line->result != result) {
+        line = line->next;
+    }
+    return line != NULL;
+}
+
+/* The step stays at hand for a repeat. The log would not do, because it has what a screen showed
+ * before, and not where the screen was going. */
+static void use_up(struct yk_control *control, const char *key, json_t *step)
+{
+    json_t *used = yk_records(control, "used_undo");
+
+    if (step == yk_record(control, "undo", key)) {
+        yk_object_make_room(used, USED_STEPS_MAX);
+        json_object_set(used, key, step);
+        yk_record_drop(control, "undo", key);
+    }
+}
+
+/* The caller's step for this request; NULL: it has none. */
+static json_t *find_step(const struct yk_call *call, json_int_t request)
+{
+    json_t *step = yk_record(call->control, "undo", YK_KEY_OF(request));
+
+    if (step == NULL) {
+        step = yk_record(call->control, "used_undo", YK_KEY_OF(request));
+    }
+    return yk_integer_of(step, "panel") == call->panel ? step : NULL;
+}
+
+static void undo_step(struct yk_call *call, json_int_t request)
+{
+    struct yk_switch *undo = yk_switch_begin(call, "undo");
+    json_t *step = find_step(call, request), *way;
+    const char *id;
+
+    assert(step != NULL);
+    if (undo == NULL) {
+        return;
+    }
+    undo->undoes = request;
+    undo->is_undoable = false;
+    undo->is_part = yk_flag_of(step, "is_part");
+    undo->followers = json_incref(json_object_get(step, "followers"));
+    json_object_foreach (json_object_get(step, "lines"), id, way) {
+        struct yk_position before = yk_position_read(json_array_get(way, 1));
+        const struct yk_position after = {.source =
+                                              yk_id_from(json_string_value(json_array_get(way, 0))),
+                                          .tile = yk_tile_from(json_array_get(way, 2))};
+        struct yk_switch_line *line = add_way_back(call, undo, id, &after, &before);
+
+        if (line != NULL) {
+            line->wanted = before;
+            line->restores = true;
+        }
+    }
+    yk_undo_settings(undo, json_object_get(step, "settings"));
+    admit(call, undo);
+    if (has_result(undo, YK_RESULT_OPEN) || !has_result(undo, YK_RESULT_LOCKED)) {
+        use_up(call->control, YK_KEY_OF(request), step);
+    }
     yk_switch_release(call, undo);
 }
 
-static void undo_last(struct yk_call *call)
+static void undo_newest(struct yk_call *call)
 {
-    const char *last = yk_switch_next_undo(call->control, call->panel), *id;
-    struct yk_switch *undo;
-    json_t *record, *way;
+    const char *newest = yk_switch_next_undo(call->control, call->panel);
 
-    if (last == NULL) {
+    if (newest != NULL) {
+        undo_step(call, strtoll(newest, NULL, 10));
+    } else {
         yk_call_refuse(
             call, YK_ERROR_NOTHING_TO_UNDO,
             "no switches from the last 12 h left to undo; revert older ones from the log");
-    } else if ((undo = yk_switch_begin(call, "undo")) != NULL) {
-        undo->undoes = strtoll(last, NULL, 10);
-        undo->is_undoable = false;
-        record = yk_record(call->control, "undo", last);
-        undo->is_part = yk_flag_of(record, "is_part");
-        undo->followers = json_incref(json_object_get(record, "followers"));
-        json_object_foreach (json_object_get(record, "lines"), id, way) {
-            struct yk_position before = yk_position_read(json_array_get(way, 1));
-            const struct yk_position after = {
-                .source = yk_id_from(json_string_value(json_array_get(way, 0))),
-                .tile = yk_tile_from(json_array_get(way, 2))};
-            struct yk_switch_line *line = add_way_back(call, undo, id, &after, &before);
-
-            if (line != NULL) {
-                line->wanted = before;
-                line->restores = true;
-            }
-        }
-        yk_undo_settings(undo, json_object_get(record, "settings"));
-        yk_record_drop(call->control, "undo", last);
-        release(call, undo);
     }
 }
 
@@ -133,7 +182,8 @@ static void undo_logged(struct yk_call *call, json_t *result)
             }
         }
         if (undo->lines != NULL) {
-            release(call, undo);
+            admit(call, undo);
+            yk_switch_release(call, undo);
         } else {
             yk_call_refuse(call, YK_ERROR_NOTHING_TO_UNDO,
                            "that request did not change any screen");
@@ -143,13 +193,23 @@ static void undo_logged(struct yk_call *call, json_t *result)
     json_decref(row);
 }
 
+bool yk_undo_needs_log(const struct yk_call *call)
+{
+    const json_t *request = json_object_get(call->body, "request");
+
+    return request != NULL && find_step(call, json_integer_value(request)) == NULL;
+}
+
 void yk_post_undo(struct yk_call *call)
 {
-    if (json_object_get(call->body, "request") == NULL) {
-        undo_last(call);
-    } else {
-        call->query =
-            json_pack("{s:O, s:i}", "request", json_object_get(call->body, "request"), "limit", 1);
+    json_t *request = json_object_get(call->body, "request");
+
+    if (yk_undo_needs_log(call)) {
+        call->query = json_pack("{s:O, s:i}", "request", request, "limit", 1);
         call->then = undo_logged;
+    } else if (request != NULL) {
+        undo_step(call, json_integer_value(request));
+    } else {
+        undo_newest(call);
     }
 }

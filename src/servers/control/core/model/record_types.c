@@ -54,6 +54,7 @@ const struct yk_record_type yk_record_types[] = {
     {"names", .is_saved = false},
     {"replaced", .is_saved = true},
     {"sliders", .is_saved = false},
+    {"used_undo", .is_saved = false},
     {"wall_states", .is_saved = false},
     {"spares", .is_saved = false},
     {"preview_problems", .is_saved = false},

@@ -76,8 +76,8 @@ void yk_setting_state_read(const struct yk_control *control, struct yk_setting_s
         struct yk_settings confirmed = read_value(entry, key);
 
         if (state->newest.stamps[key] == 0) {
-            state->origins[key] = (struct yk_setting_origin){yk_integer_of(entry, "request"),
-                                                             yk_integer_of(entry, "panel")};
+            state->origins[key] = (struct yk_setting_origin){
+                .request = yk_integer_of(entry, "request"), .panel = yk_integer_of(entry, "panel")};
         }
         if (state->heard_at == 0) {
             yk_setting_copy(&state->confirmed, &confirmed, key);

@@ -9,6 +9,7 @@
 struct yk_setting_origin {
     json_int_t request; /* for a change past control: a number from when it was heard */
     json_int_t panel;   /* 0: it did not come through control */
+    json_int_t others;  /* the last request before it of another panel; not stored, so 0: unknown */
 };
 
 struct yk_setting_state {

@@ -24,6 +24,7 @@
  *   tries     ADDRESS: see passwords.c
  *   names     INDEX: see name_index.c
  *   sliders   PANEL: see yk_slider_continue
+ *   used_undo REQUEST: the records that were last taken from `undo`
  *   spares    see spares.c
  *   preview_problems  ID: series, reason, text
  * Locks, notices, undo and most sessions end at `until_ms`, and last `for_ms` at most. One

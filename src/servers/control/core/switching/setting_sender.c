@@ -250,6 +250,25 @@ static void predict(struct yk_switch_line *line, const struct yk_device *screen)
     }
 }
 
+static struct yk_setting_origin origin_after(const struct yk_switch_line *line, enum yk_setting key,
+                                             struct yk_setting_origin last)
+{
+    struct yk_setting_origin origin = {.request = line->of->request, .panel = line->of->panel};
+
+    if (line->restores) {
+        origin = line->set->origins[key];
+    } else {
+        origin.others = last.request;
+        if (origin.request < last.request) { /* a slider keeps the number of its first step */
+            origin.request = last.request + 1;
+        }
+    }
+    if (origin.panel == last.panel) {
+        origin.others = last.others;
+    }
+    return origin;
+}
+
 void yk_settings_submit(struct yk_switch_line *line)
 {
     const struct yk_switch *request = line->of;
@@ -286,9 +305,7 @@ void yk_settings_submit(struct yk_switch_line *line)
     }
     yk_settings_enqueue(control, screen, &set->values, set->keys);
     YK_EACH_SETTING (key, set->keys) {
-        state->origins[key] = line->restores
-                                  ? set->origins[key]
-                                  : (struct yk_setting_origin){request->request, request->panel};
+        state->origins[key] = origin_after(line, key, state->origins[key]);
         yk_switch_hold(&state->lines[key], line);
     }
     set->open = set->keys;
@@ -337,7 +354,8 @@ static yk_setting_set learn(struct yk_control *control, struct yk_device *device
     keys = yk_settings_merge(&state->newest, values);
     settle(control, device, keys, false);
     YK_EACH_SETTING (key, keys) {
-        state->origins[key] = (struct yk_setting_origin){yk_control_next_request(control), 0};
+        state->origins[key] =
+            (struct yk_setting_origin){.request = yk_control_next_request(control)};
     }
     return keys;
 }

@@ -14,6 +14,12 @@ static bool can_restore(const struct yk_settings *earlier, enum yk_setting key)
 }
 
 /* An entry is {value, was, request, panel}; the last two are the origin of `was`. */
+static struct yk_setting_origin origin_of(const json_t *entry)
+{
+    return (struct yk_setting_origin){.request = yk_integer_of(entry, "request"),
+                                      .panel = yk_integer_of(entry, "panel")};
+}
+
 void yk_settings_remember(const struct yk_switch_line *line, const struct yk_setting_state *state)
 {
     struct yk_line_settings *set = line->set;
@@ -24,10 +30,11 @@ void yk_settings_remember(const struct yk_switch_line *line, const struct yk_set
     YK_EACH_SETTING (key, set->keys) {
         const json_t *first = json_object_get(kept, yk_setting_name(key)); /* step of a slider */
         struct yk_setting_origin origin = state->origins[key];
+        bool is_undisturbed = origin.panel == line->of->panel;
 
-        if (yk_setting_from_value(&set->earlier, key, json_object_get(first, "was"))) {
-            origin = (struct yk_setting_origin){yk_integer_of(first, "request"),
-                                                yk_integer_of(first, "panel")};
+        if (is_undisturbed &&
+            yk_setting_from_value(&set->earlier, key, json_object_get(first, "was"))) {
+            origin = origin_of(first);
         }
         if (yk_setting_is_same(&set->earlier, &set->values, key) ||
             !can_restore(&set->earlier, key)) {
@@ -87,8 +94,7 @@ void yk_undo_settings(struct yk_switch *undo, json_t *settings)
 
             if (line != NULL) {
                 line->restores = true;
-                line->set->origins[key] = (struct yk_setting_origin){
-                    yk_integer_of(entry, "request"), yk_integer_of(entry, "panel")};
+                line->set->origins[key] = origin_of(entry);
             }
         }
     }
@@ -103,21 +109,21 @@ void yk_undo_logged_settings(struct yk_switch *undo, const json_t *line)
     }
 }
 
-/* Another panel's undo, or its slider, leaves an older request there; then the value tells. */
 static bool is_changed_since(const struct yk_switch_line *line, enum yk_setting key)
 {
     const struct yk_switch *undo = line->of;
     const struct yk_device *device = yk_device_find(undo->control, line->screen.text);
-    const struct yk_setting_state *state = &device->setting_state;
-    struct yk_settings newest = state->newest;
-    bool is_by_remote = key == YK_SETTING_TV_CHANNEL &&
-                        yk_device_read_channel(undo->control, device, &newest) &&
-                        !yk_setting_is_same(&newest, &state->newest, key);
+    const struct yk_setting_origin *origin = &device->setting_state.origins[key];
+    bool is_own = origin->panel == undo->panel;
+    /* A slider may have overridden a newer request, and then goes back to that one's value. */
+    bool goes_back_to_others = is_own && origin->others <= line->set->origins[key].request;
+    struct yk_settings newest = device->setting_state.newest;
 
-    yk_settings_expire(&newest, yk_control_wall_ms(undo->control));
-    if (state->origins[key].request > undo->undoes && !is_by_remote) {
-        return state->origins[key].panel != undo->panel;
+    if ((is_own ? origin->others : origin->request) > undo->undoes && !goes_back_to_others) {
+        return true;
     }
+    yk_device_read_channel(undo->control, device, &newest);
+    yk_settings_expire(&newest, yk_control_wall_ms(undo->control));
     return !yk_setting_is_same(&newest, &line->set->earlier, key) &&
            !yk_setting_is_same(&newest, &line->set->values, key);
 }
