@@ -1,4 +1,4 @@
-/* sim-control SEED RUNS: two random histories of a site with control for each seed. */
+/* sim-control SEED RUNS: three random histories of a site with control for each seed. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -6,6 +6,7 @@
 #include "evening/evening.h"
 #include "history.h"
 #include "rush.h"
+#include "shift.h"
 
 #define RUNS_FOR_ALL_EVENTS 20
 
@@ -25,6 +26,8 @@ int main(int argc, char **argv)
         evening_run(seed);
         history_begin(seed);
         rush_run(seed);
+        history_begin(seed);
+        shift_run(seed);
         printf("ok seed=%" PRIu64 "\n", seed);
     }
 
