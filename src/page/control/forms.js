@@ -220,6 +220,7 @@ function openDialog(title, parts, action, submit, className = "primary") {
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
     if (action && !confirm.hasAttribute("aria-disabled")) {
+      guardControl(confirm);
       setUsable(confirm, false);
       setText(problem, "");
       const answer = await submit();

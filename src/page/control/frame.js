@@ -63,10 +63,35 @@ function button(text, onPress, className) {
   return onPressOf(make("button", className ? "button " + className : "button", text), onPress);
 }
 
+/** @type {Element | null} */
+let lastPressed = null;
+
+/**
+ * Makes a double click one press. The press guard stops a quick second half, and this returns false for a slow one.
+ * @type {(element: Element, event: MouseEvent) => boolean}
+ */
+function acceptPress(element, event) {
+  const isSecondHalf = event.detail > 1 && element === lastPressed;
+  lastPressed = element;
+  guardControl(element);
+  return !isSecondHalf;
+}
+
+/**
+ * Lets a stepper or a key of a keypad count each half of a double click, and each repeat of a held key.
+ * @type {(element: HTMLButtonElement) => HTMLButtonElement}
+ */
+const repeating = (element) => Object.assign(element, { repeats: true });
+
 function onPressOf(element, onPress) {
   element.type = "button";
+  element.addEventListener("keydown", (event) => {
+    if (event.repeat && event.key === "Enter" && !element.repeats) {
+      event.preventDefault();
+    }
+  });
   element.addEventListener("click", (event) => {
-    if (element.getAttribute("aria-disabled") !== "true") {
+    if (element.getAttribute("aria-disabled") !== "true" && (element.repeats || acceptPress(element, event))) {
       onPress(event);
       wantRender();
     }

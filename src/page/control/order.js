@@ -29,7 +29,7 @@ function askForOrder(title, table, given) {
       element.scrollIntoView({ block: "nearest" });
     }), glyph(way));
     element.setAttribute("aria-label", `Move ${shortName(item)} ${way}`);
-    return element;
+    return repeating(element);
   };
   const show = (next) => setRows(list, items = next, (item) => item.id,
     (item) => nest(make("li"), make("span", "", shortName(item)), arrow(item, "up", -1), arrow(item, "down", 1)), () => {});

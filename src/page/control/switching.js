@@ -75,7 +75,7 @@ function offerToTurnOn(unseen) {
   return ids.length > 0 ? { label: "Turn on", act: () => sendSettings(ids, { power: "on" }) } : undefined;
 }
 
-// A request that changed nothing has no undo step: Undo would revert the one before it.
+// A request that changed nothing has no undo step.
 function isChange({ set, was, source, before, tile, before_tile: beforeTile }) {
   return set ? Boolean(was) && was.tv_channel !== null && Object.keys(set).some((key) => JSON.stringify(set[key]) !== JSON.stringify(was[key] ?? null))
     : source !== before || !isSameTile(tile, beforeTile);
@@ -124,8 +124,8 @@ function reportIdleSource(lines, undoOffer) {
   return pause && say(pause.label, [pause.advice, linesText(paused), `Switched, but ${pause.cause}.`].filter(Boolean).join("\n"), "waiting", undoOffer);
 }
 
-function reportOutcome({ title, lines, mayUndo: isUndoable }) {
-  const undoOffer = isUndoable && hasUndoStep(lines) && { label: "Undo", act: () => undo() };
+function reportOutcome({ request, title, lines, mayUndo: isUndoable }) {
+  const undoOffer = isUndoable && hasUndoStep(lines) && { label: "Undo", act: () => undo(request) };
   // The toast has room for the cause, but not also for the screens of a wall that it holds back.
   const failed = withoutRepeats(lines.filter(refusalText)).sort((a, b) => Boolean(a.blocked_by) - Boolean(b.blocked_by));
   const dark = darkLines(lines);
@@ -225,9 +225,9 @@ function sendSettings(screens, set, options = {}) {
 const CONFIRM_MS = 4000;
 const question = { salvo: null, timer: 0 }; // the preset whose button says "Confirm"
 
-// Returns whether this press runs the salvo. One that asks first needs a second press, and a double click is one.
-function confirmSalvo(id, event) {
-  const asks = model.salvos.get(id)?.ask && (question.salvo !== id || event.detail > 1);
+// Returns whether this press runs the salvo. One that asks first needs a second press.
+function confirmSalvo(id) {
+  const asks = model.salvos.get(id)?.ask && question.salvo !== id;
   clearTimeout(question.timer);
   Object.assign(question, { salvo: asks ? id : null, timer: asks && setTimeout(confirmSalvo, CONFIRM_MS, null) });
   wantRender();
@@ -244,7 +244,7 @@ function runSalvo(name) {
 
 const mayUndo = () => maySwitch() && Boolean(model.me.may_undo);
 
-// This panel's last request, or that one of the log.
+// Takes back that request, or else this panel's newest step.
 function undo(request, title = "Undone") {
   return sendSwitch("/undo", typeof request === "number" ? { request } : {}, say("Undoing", "", "busy"), title);
 }

@@ -94,7 +94,7 @@ function channelKeypad(input) {
     },
     "icon",
   );
-  return nest(make("div", "channel-keys"), ...keys, erase);
+  return nest(make("div", "channel-keys"), ...[...keys, erase].map(repeating));
 }
 
 /**

@@ -24,7 +24,7 @@ function computerList(stored) {
         },
         "icon move",
       );
-      return Object.assign(control, { disabled: !(to in ids) });
+      return Object.assign(repeating(control), { disabled: !(to in ids) });
     }
     const remove = iconButton(
       "close",

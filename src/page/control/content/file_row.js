@@ -69,9 +69,9 @@ const fileRow = (() => {
     return nest(
       make("div", "file-seconds file-stepper"),
       make("small", "", file.pages > 1 ? "s per page" : "seconds"),
-      iconButton("minus", "Less time for " + name, () => step(-1), "icon"),
+      repeating(iconButton("minus", "Less time for " + name, () => step(-1), "icon")),
       input,
-      iconButton("plus", "More time for " + name, () => step(1), "icon"),
+      repeating(iconButton("plus", "More time for " + name, () => step(1), "icon")),
     );
   }
 

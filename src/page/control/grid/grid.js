@@ -104,7 +104,9 @@
     if (goal) {
       within(within(rows, goal[0]).cells, goal[1]).focus();
     } else if (event.key === "Enter") {
-      activate(cell);
+      if (!event.repeat) {
+        activate(cell);
+      }
     } else if (event.key === " ") {
       fold(cell);
     } else {
@@ -170,7 +172,7 @@
   function makeRoom() {
     const body = make("tbody");
     const point = (cell) => { pointed = cell; wantRender(); };
-    body.addEventListener("click", ({ target }) => target.matches("td, th") && activate(target));
+    body.addEventListener("click", (event) => event.target.matches("td, th") && acceptPress(event.target, event) && activate(event.target));
     body.addEventListener("keydown", handleCellKey);
     body.addEventListener("focusin", ({ target }) => { setTabStop(target); point(target); });
     body.addEventListener("mousemove", ({ target }) => target === pointed || point(target.closest("td, th")));

@@ -188,15 +188,7 @@ function presetSchedulesPart() {
 function presetHeaderPart(close) {
   const [map, title, summary, badge] = [presetMap(), make("h2"), make("p", "quiet"), make("span", "badge", "Active")];
   const preview = iconButton("eye", "Preview", () => runOpenPreset(true));
-  const run = button(
-    "Run",
-    (/** @type {MouseEvent} */ event) => confirmSalvo(openPreset().id, event) && runOpenPreset(false),
-    "primary salvo-run",
-  );
-  run.addEventListener(
-    "keydown",
-    (/** @type {KeyboardEvent} */ event) => event.repeat && event.key === "Enter" && event.preventDefault(),
-  ); // a held key is one press
+  const run = button("Run", () => confirmSalvo(openPreset().id) && runOpenPreset(false), "primary salvo-run");
   return {
     root: nest(
       make("header"),
@@ -210,7 +202,6 @@ function presetHeaderPart(close) {
       const others = screenList().filter(
         (screen) => isPicture(screen) && !presetPlan(preset).targets.has(screen.id),
       ).length;
-      const label = question.salvo === preset.id ? "Confirm" : "Run";
       showPresetMap(map, preset);
       setText(title, nameText(preset.name));
       setHidden(badge, !preset.active);
@@ -221,10 +212,7 @@ function presetHeaderPart(close) {
             ? `; ${count(others, "other is", "others are")} not affected`
             : ""),
       );
-      if (label === "Confirm" && run.textContent !== label) {
-        guardControl(run);
-      }
-      setText(run, label);
+      setText(run, question.salvo === preset.id ? "Confirm" : "Run");
       [preview, run].forEach((one) => setUsable(one, maySwitch()));
     },
   };

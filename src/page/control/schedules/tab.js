@@ -68,7 +68,7 @@ function buildWeekTools(tools) {
   const [back, forward] = [
     iconButton("left", "Previous week", turn(-7), "icon"),
     iconButton("right", "Next week", turn(7), "icon"),
-  ];
+  ].map(repeating);
   const range = make("b", "week-range");
   const today = button("Today", () => Object.assign(tab, { date: null, wantsToday: true }), "raised");
   const add = iconButton("plus", "Add schedule", () => editSchedule({}), "primary add-schedule");

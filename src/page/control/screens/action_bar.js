@@ -255,8 +255,6 @@ function buildActionBar() {
     ),
   });
   const { count, on, off, mute, volume, secondWall, captions, clear, totals, all } = actionBar;
-  // A double tap would take the setting back, or lose Undo.
-  [on, off, mute].forEach((one) => one.addEventListener("click", () => guardControl(one)));
   actionBar.more = moreMenu(
     "More actions",
     secondWall,

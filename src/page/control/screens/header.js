@@ -63,7 +63,7 @@ function fitsTopBar(filter) {
 function buildMoreRooms(filter) {
   const isAtEnd = () => filter.scrollLeft + filter.clientWidth >= filter.scrollWidth - 1;
   const scroll = () => filter.scrollTo({ left: isAtEnd() ? 0 : filter.scrollLeft + filter.clientWidth * 0.75 });
-  const more = iconButton("right", "More rooms", scroll, "icon more-rooms");
+  const more = repeating(iconButton("right", "More rooms", scroll, "icon more-rooms"));
   filter.addEventListener("scroll", () => more.classList.toggle("back", isAtEnd()));
   return more;
 }

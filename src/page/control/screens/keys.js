@@ -81,7 +81,7 @@ function handleScreensKey(event) {
   } else if (/^[\p{L}\d]$/u.test(key)) {
     findByTyping(event);
   } else {
-    return key === "Enter" && event.repeat; // a key that is held must not answer "sure?"
+    return false;
   }
   return true;
 }

@@ -25,13 +25,9 @@ const presetBarWidth = (size) =>
     0,
   );
 
-/**
- * @param {string} id
- * @param {MouseEvent} event
- */
-function pressPreset(id, event) {
-  guardControl(/** @type {HTMLElement} */ (event.currentTarget)); // a double tap would confirm, or lose Undo
-  if (confirmSalvo(id, event)) {
+/** @param {string} id */
+function pressPreset(id) {
+  if (confirmSalvo(id)) {
     clearSelection();
     runSalvo(id);
   }
@@ -41,7 +37,7 @@ function pressPreset(id, event) {
 function renderPresetBar(list) {
   const create = (/** @type {PresetButton} */ { id }) =>
     nest(
-      regionButton("button raised", (/** @type {MouseEvent} */ event) => pressPreset(id, event)),
+      regionButton("button raised", () => pressPreset(id)),
       glyph("done"),
       make("span", "cut"),
     );
