@@ -120,12 +120,13 @@ static void check_ok(const struct run *run, int screen)
     const struct turn *turn = &run->turns[screen];
     const int *values = run->schedule->values[screen];
 
+    /* A run that leaves the tile to another does not switch the screen, and owes it no channel. */
     if (turn->is_skipped || turn->is_lost || turn->at > report_of(run)->started_at ||
-        is_overruled(run, screen, screen, SOURCE)) {
+        is_overruled(run, screen, screen, SOURCE) || is_overruled(run, screen, screen, TILE)) {
         return;
     }
     for (enum aspect aspect = SOURCE; aspect <= TILE; aspect++) {
-        if (!has_value(run, screen, aspect) && !is_overruled(run, screen, screen, TILE)) {
+        if (!has_value(run, screen, aspect)) {
             fail("an-ok-run-is-on-the-screens", run, screen, aspect);
         }
     }

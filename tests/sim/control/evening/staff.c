@@ -179,9 +179,8 @@ static void defer_run(const struct account *who, struct run *run, struct selecti
             turn->holds_until = run_due(run) + (yk_time)request.minutes * MINUTE;
         }
         /* The answer omits a screen that the schedule's owner has lost for the moment. */
-        turn->is_lost |= request.action == EVENT_RESTORE &&
-                         run->schedule->owner == &accounts[MARC] && is_in(DECK, screen) &&
-                         turn->deferred_at != YK_TIME_NEVER;
+        turn->is_lost |= run->schedule->owner == &accounts[MARC] && is_in(DECK, screen) &&
+                         (request.action != EVENT_RESTORE || turn->deferred_at != YK_TIME_NEVER);
     }
     history_count(request.action, places != 0);
 }
