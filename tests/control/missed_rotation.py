@@ -58,18 +58,18 @@ def test_a_screen_that_missed_the_first_round(lab):
     del screen.config["psk_file_next"]
     screen.write_config()
     screen.process.signal(signal.SIGHUP)
-    site.wait_history("tv", "Missed key rotation", "[source-unreachable]")
+    site.wait_history("tv", "Outdated key", "[source-unreachable]")
     wait_for("the server's verdict", lambda: site.control.devices()["tv"]["verdict"])
     device = site.control.devices()["tv"]
-    equal((device["verdict"]["code"], device["verdict"]["label"]), ("source-unreachable", "Missed key rotation"), "tv")
+    equal((device["verdict"]["code"], device["verdict"]["label"]), ("source-unreachable", "Outdated key"), "tv")
     equal(device["verdict"]["cause"], "missed-rotation", "the cause")
     true(ROTATION in device["diagnosis"]["cause"] and ROTATION in device["diagnosis"]["remedy"], device)
 
     for why in (site.source.yoke("why", "tv"), site.from_laptop("why", "tv")):
         said = exits(why, 1, "why").out
         true("BROKEN  key" in said and "Network fault" not in said, said)
-        true(said.endswith("tv: Missed key rotation [source-unreachable]\n"), said)
-    true("check tv: Missed key rotation" in site.source.yoke("list").out, "the problem in yoke list")
+        true(said.endswith("tv: Outdated key [source-unreachable]\n"), said)
+    true("check tv: Outdated key" in site.source.yoke("list").out, "the problem in yoke list")
     true(ROTATION in exits(screen.yoke("why", "tv"), 1, "why on its own host").out, "the cause on its own host")
 
     case.refused(site.from_laptop("pair", "tv", "cam", "--timeout", "6"), 69, ROTATION)

@@ -238,7 +238,7 @@ def test_a_screen_that_missed_a_round_of_a_key_rotation_is_told_from_a_broken_so
         return verdicts[ID].get("code") == "source-unreachable" and not verdicts["red"]
 
     wait_for("the screen has lost its healthy source", has_lost_the_source)
-    case.true("Missed key rotation" in site.encoder.yoke("why", ID).out, "the cause in yoke why")
+    case.true("Outdated key" in site.encoder.yoke("why", ID).out, "the cause in yoke why")
     set_keys(site.decoder, first)
     site.wait_playing()
 
