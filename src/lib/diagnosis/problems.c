@@ -65,9 +65,12 @@ static struct yk_problem with_own_fault(const struct yk_peers *peers, struct yk_
 
     if (problem.peer != NULL && problem.peer->presence == YK_PRESENCE_LIVE) {
         own = yk_verdict_of(peers, problem.peer);
-        problem.fault = own.fault != YK_FAULT_NONE ? own.fault : problem.fault;
     }
-    problem.label = yk_fault_info(own.cause != YK_FAULT_NONE ? own.cause : problem.fault)->label;
+    if (own.fault == YK_FAULT_NONE) {
+        own.fault = problem.fault;
+    }
+    problem.fault = own.fault;
+    problem.label = yk_verdict_own_label(&own);
     return problem;
 }
 

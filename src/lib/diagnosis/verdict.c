@@ -498,6 +498,13 @@ bool yk_verdict_replaces_advice(const struct yk_node_verdict *verdict)
     return verdict->is_on_box && yk_fault_info(verdict->fault)->box_remedy[0] != '\0';
 }
 
+const char *yk_verdict_own_label(const struct yk_node_verdict *verdict)
+{
+    const struct yk_fault_info *cause = yk_fault_info(yk_verdict_cause(verdict));
+
+    return cause->impact != YK_IMPACT_NONE ? cause->label : yk_fault_info(verdict->fault)->label;
+}
+
 const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdict)
 {
     static const struct yk_fault_info own = {

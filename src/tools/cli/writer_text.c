@@ -402,7 +402,7 @@ static void checks(FILE *out, const struct yk_id *consumer, const struct yk_path
         print_passed(out, consumer, checks, problem);
     } else if (checks->verdict.fault != YK_FAULT_NONE && !checks->is_host_at_fault) {
         const struct yk_fault_info *info = yk_fault_info(checks->verdict.fault);
-        const char *label = yk_fault_info(yk_verdict_cause(&checks->verdict))->label;
+        const char *label = yk_verdict_own_label(&checks->verdict);
 
         yk_print(out, "%s: %s [%s]%s", consumer->text, label, info->code,
                  checks->verdict.off != YK_OFF_NO ? "; the TV is off" : "");
