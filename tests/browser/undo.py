@@ -62,6 +62,9 @@ def test_a_double_click_switches_runs_or_undoes_once(lab: Lab) -> None:
         double_click(anna, "Run")
         equal(sent(anna), [("run", None)], "Run")
         wait_shows(venue, "satellite", "terrace-left")
+        anna.press("Run")  # as from a tap that is too slow for a double one
+        equal(sent(anna), [("run", None)], "Run again")
+        anna.wait_text(".preset-report", "unchanged")
         double_click(anna, "Undo")
         equal([name for name, _ in sent(anna)], ["undo"], "Undo of the run")
         wait_shows(venue, None, "terrace-left")
@@ -74,6 +77,21 @@ def test_a_double_click_switches_runs_or_undoes_once(lab: Lab) -> None:
         equal([name for name, _ in sent(anna)], ["undo"], "Undo in the message")
         wait_shows(venue, None, "bar-tv-2")
         wait_shows(venue, "satellite", "bar-tv-1")
+
+
+def test_a_quick_return_to_a_control_counts(lab: Lab) -> None:
+    venue = Venue(lab, ROOMS, SOURCES, real=False)
+    with venue.page() as anna:
+        places = [anna.find(f"[data-screen=bar-tv-{number}]") for number in (1, 2, 1)]
+        anna.press("[data-screen=bar-tv-10]")  # waits until the new page takes presses
+        start = time.time()
+        for number, place in enumerate(places):
+            for kind in ("mousePressed", "mouseReleased"):
+                when = start + 0.1 * number
+                anna.devtools(
+                    "Input.dispatchMouseEvent", type=kind, button="left", clickCount=1, timestamp=when, **place
+                )
+        equal(anna.run("return [...selection.screens].sort()"), ["bar-tv-10", "bar-tv-2"], "the selected screens")
 
 
 def test_steppers_and_keypads_count_both_clicks(lab: Lab) -> None:

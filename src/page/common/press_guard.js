@@ -19,6 +19,11 @@ function guardControl(element) {
   guardedAt.set(element, performance.now());
 }
 
+/** @param {Element | null} element */
+function releaseControl(element) {
+  guardedAt.delete(element);
+}
+
 /**
  * For how many more milliseconds a press on `target` at this point of the window is ignored.
  * @type {(target: Element, x: number, y: number, now?: number) => number}

@@ -72,6 +72,7 @@ let lastPressed = null;
  */
 function acceptPress(element, event) {
   const isSecondHalf = event.detail > 1 && element === lastPressed;
+  releaseControl(lastPressed); // after another control, its next press is a new one
   lastPressed = element;
   guardControl(element);
   return !isSecondHalf;

@@ -33,10 +33,22 @@ async function runOpenPreset(isPreview) {
       isPreview,
       time,
       request: answer.request,
+      earlierUndo: undoRequestOf(presetTab.report),
       lines: recentPresetRows.find((row) => row.request === answer.request)?.lines ?? answer.results,
     };
     unsay();
   }
+}
+
+/**
+ * The request that a report's Undo takes back. A second run that changes nothing keeps that of the first.
+ * @param {PresetReport | null} report
+ */
+function undoRequestOf(report) {
+  if (!report || report.isPreview) {
+    return undefined;
+  }
+  return hasUndoStep(report.lines) ? report.request : report.earlierUndo;
 }
 
 /** @param {Preset} preset */
@@ -240,7 +252,7 @@ function presetDetails(close) {
   const update = button("Update from current", updatePresetFromCurrent);
   const remove = iconButton("trash", "Delete preset", deletePreset);
   const revert = iconButton("undo", "Undo", () => {
-    undo(presetTab.report.request);
+    undo(undoRequestOf(presetTab.report));
     closeReport();
   });
   const editorTools = nest(make("footer"), update, moreMenu("More actions", remove));
@@ -255,7 +267,7 @@ function presetDetails(close) {
       [report.root, reportTools].forEach((part) => setHidden(part, shown === null));
       if (shown) {
         report.render(shown);
-        setHidden(revert, shown.isPreview || !hasUndoStep(shown.lines));
+        setHidden(revert, !undoRequestOf(shown));
         setUsable(revert, maySwitch());
       } else {
         [lines, channels, settings, schedules].forEach((part) => part.render(preset));

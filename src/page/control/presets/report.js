@@ -2,7 +2,7 @@
 
 /**
  * @typedef {Line & {outcome: string, was?: Settings}} PresetResult
- * @typedef {{isPreview: boolean, time: number, request: number | null, lines: PresetResult[]}} PresetReport
+ * @typedef {{isPreview: boolean, time: number, request: number | null, earlierUndo?: number | null, lines: PresetResult[]}} PresetReport
  * @typedef {PresetResult & {rank: number, severity: string | null, glyph: string, text: string, short: string}} JudgedResult
  */
 
