@@ -383,13 +383,22 @@ const struct yk_peer *yk_peers_silence(struct yk_peers *peers, const struct yk_i
     return peer;
 }
 
+void yk_peers_drop(struct yk_peers *peers, const struct yk_id *id)
+{
+    struct yk_peer *peer = yk_table_find(&peers->table, id);
+
+    if (peer != NULL && peer->presence != YK_PRESENCE_LIVE &&
+        !yk_id_equal(id, &peers->table.kept)) {
+        forget(peers, peer);
+    }
+}
+
 void yk_peers_note_removal(struct yk_peers *peers, const struct yk_id *id, struct yk_address from)
 {
     struct yk_peer *peer = yk_table_find(&peers->table, id);
 
-    if (peer != NULL && yk_source_note_removal(&peer->source, from) &&
-        peer->presence != YK_PRESENCE_LIVE && !yk_id_equal(id, &peers->table.kept)) {
-        forget(peers, peer);
+    if (peer != NULL && yk_source_note_removal(&peer->source, from)) {
+        yk_peers_drop(peers, id);
     }
 }
 

@@ -59,6 +59,8 @@ const struct yk_peer *yk_peers_silence(struct yk_peers *peers, const struct yk_i
 /* Handles a `removed` event: forgets the peer if it is offline and was last heard from `from`. The
  * protected one stays. */
 void yk_peers_note_removal(struct yk_peers *peers, const struct yk_id *id, struct yk_address from);
+/* Removes the peer, unless it is live or protected. */
+void yk_peers_drop(struct yk_peers *peers, const struct yk_id *id);
 /* Handles a bye. Gives the peer, or NULL when it was not known or not live. */
 const struct yk_peer *yk_peers_bye(struct yk_peers *peers, const struct yk_id *origin);
 /* Gives a peer whose announcement was just learned from an agent the presence that it has there. */

@@ -100,6 +100,7 @@ static void forget_device(struct yk_control *control, struct yk_device *device)
         yk_settings_abandon(control, device);
         yk_host_forget(control, device);
         yk_desk_show_computer(control, device);
+        yk_peers_drop(&control->observer.site.peers, &device->entry.id);
         yk_table_remove(&control->devices, device);
     }
 }

@@ -296,13 +296,11 @@ START_TEST(an_address_does_not_follow_a_device_to_another_network)
 }
 END_TEST
 
-static struct yk_problem_label group_in_monitoring(const char *text)
+static bool is_in_monitoring(const char *text)
 {
-    const struct yk_peers *peers = &yk_control_observer(bar.control)->site.peers;
     struct yk_id id = yk_id_from(text);
-    struct yk_node_verdict verdict = yk_verdict_of(peers, yk_peers_find(peers, &id));
 
-    return yk_control_problem_group(bar.control, &verdict);
+    return yk_peers_find(&yk_control_observer(bar.control)->site.peers, &id) != NULL;
 }
 
 START_TEST(a_removed_source_leaves_its_host)
@@ -316,8 +314,7 @@ START_TEST(a_removed_source_leaves_its_host)
     pass(YK_SECOND);
     ck_assert_str_eq(in_api("root"), "tv-1 tv-2 | patio");
     ck_assert_ptr_null(yk_host_of(bar.control, "sat"));
-    /* Monitoring still lists it. */
-    ck_assert_str_eq(group_in_monitoring("sat").text, group_in_monitoring("tv-2").text);
+    ck_assert(is_in_monitoring("tv-2") && !is_in_monitoring("sat"));
 }
 END_TEST
 

@@ -33,7 +33,7 @@ struct yk_problem_label yk_control_problem_group(const struct yk_control *contro
             yk_problem_group_of(verdict, yk_device_suspect(device, find_outage(control, device)));
     } else if (verdict->is_inherited) { /* a removed source stays a problem of its own */
         group = yk_problem_group_of(verdict, (struct yk_suspect){0});
-    } else { /* a removed node, which only Monitoring lists */
+    } else { /* the agent of a removed appliance, which only Monitoring lists */
         group = yk_problem_group_in(&control->observer.site.peers, verdict);
     }
     return yk_problem_group_opaque(&group, &control->problem_secret);
