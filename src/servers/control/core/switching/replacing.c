@@ -30,24 +30,24 @@ void yk_hand_over_rooms(struct yk_call *call, const struct yk_device *gone, cons
     }
 }
 
-/* Returns true when the line has changed. */
-static bool hand_over_line(json_t *line, const struct yk_device *gone, const char *successor)
+/* Returns a new reference to the line, or to a changed copy. */
+static json_t *hand_over_line(json_t *line, const struct yk_device *gone, const char *successor)
 {
     const char *id = yk_device_id(gone), *word = yk_role_word(gone->role);
-    json_t *set = json_object_get(line, "set");
     bool is_named = yk_text_is(yk_text_of(line, word), id),
-         is_fallback = yk_text_is(yk_text_of(set, "fallback"), id);
+         is_fallback = yk_text_is(yk_text_of(json_object_get(line, "set"), "fallback"), id);
+    json_t *handed = is_named || is_fallback ? json_deep_copy(line) : json_incref(line);
 
     if (is_named) {
-        json_object_set_new(line, word, json_string(successor));
+        json_object_set_new(handed, word, json_string(successor));
     }
     if (is_fallback) {
-        json_object_set_new(set, "fallback", json_string(successor));
+        json_object_set_new(json_object_get(handed, "set"), "fallback", json_string(successor));
     }
-    return is_named || is_fallback;
+    return handed;
 }
 
-/* The successor's own lines go, or it would be there twice. */
+/* The successor loses its own lines, even if that leaves a preset without any. */
 static void hand_over_presets(struct yk_call *call, const struct yk_device *gone,
                               const char *successor)
 {
@@ -61,11 +61,14 @@ static void hand_over_presets(struct yk_call *call, const struct yk_device *gone
         size_t i;
 
         json_array_foreach (json_object_get(preset, "lines"), i, line) {
-            if (!yk_text_is(yk_text_of(line, "screen"), successor)) {
-                line = json_deep_copy(line);
-                has_changed |= hand_over_line(line, gone, successor);
-                json_array_append_new(lines, line);
+            json_t *handed = hand_over_line(line, gone, successor);
+            bool is_own = yk_text_is(yk_text_of(line, "screen"), successor);
+
+            has_changed |= is_own || handed != line;
+            if (!is_own) {
+                json_array_append(lines, handed);
             }
+            json_decref(handed);
         }
         if (has_changed) {
             json_object_set(yk_call_edit(call, "salvos", name), "lines", lines);
