@@ -150,9 +150,9 @@ function pauseFields(ranges) {
 /**
  * "Open", or "Open 2" if that is taken.
  * @param {string} stem
+ * @param {Set<string>} taken the folded names
  */
-function freeScheduleName(stem) {
-  const taken = new Set(scheduleList().map(({ name }) => foldName(name)));
+function freeScheduleName(stem, taken) {
   let name = stem;
   for (let number = 2; taken.has(foldName(name)); number++) {
     name = `${[...stem].slice(0, NAME_LENGTH_MAX - 4).join("")} ${number}`;
@@ -270,7 +270,10 @@ function editSchedule(old, run) {
     night_until: night.value(),
     except: pauses.value(),
   });
-  const name = () => nameField.value.trim() || (old.name === salvo.value ? old.name : freeScheduleName(salvo.value));
+  // A save whose response was lost has taken its name, and must not be repeated under another.
+  const taken = new Set(scheduleList().map((schedule) => foldName(schedule.name)));
+  const name = () =>
+    nameField.value.trim() || (old.name === salvo.value ? old.name : freeScheduleName(salvo.value, taken));
   const send = old.name
     ? recordSaver(pathOf("schedules", old.name), old, () => ({ days: null, date: null, ...read(), name: name() }))
     : () => api("PUT", pathOf("schedules", name()), { ...read(), create: true });
