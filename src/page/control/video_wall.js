@@ -231,6 +231,18 @@ function wallCellText(wall, cell) {
 /** @type {(wall: VideoWall) => string} such as "Wall 2 shows Tennis", or "" */
 const wallTrouble = (wall) => fewText(wallGaps(wall).map((cell) => wallCellText(wall, cell)));
 
+/** @type {(wall: VideoWall) => string} */
+function wallRemedy(wall) {
+  if (wall.screens.includes(null)) {
+    return "An operator can edit or split the wall.";
+  }
+  const misfit = wallIds(wall).find(wallMisfitText);
+  if (misfit) {
+    return `${screenName(misfit)} ${wallMisfitText(misfit)}. An operator can edit or split the wall.`;
+  }
+  return "Select the wall and a source, or split it.";
+}
+
 /**
  * Each incomplete wall is one problem. A screen with a fault is a problem of its own.
  * @returns {Problem[]}
@@ -241,11 +253,7 @@ function wallProblems() {
     .map((wall) => ({
       id: "wall " + wall.id,
       title: wallName(wall) + " incomplete",
-      text:
-        `${fewText(wall.missing.map((cell) => wallCellText(wall, cell)))}. ` +
-        (wall.screens.includes(null)
-          ? "An operator can edit or split the wall."
-          : "Select the wall and a source, or split it."),
+      text: `${fewText(wall.missing.map((cell) => wallCellText(wall, cell)))}. ${wallRemedy(wall)}`,
       screens: wallIds(wall),
     }));
 }
