@@ -15,7 +15,7 @@ bench-frames: $(BENCH_CORE) $(BUILD)/yoke-snoop ## benchmark: run only the messa
 
 bench-processes: ## benchmark: run only the process benchmarks [ROUNDS=15 QUICK=1 ONLY="pair loss"]
 	$(Q)tools/deps bench
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BENCH_BARE) $(BUILD)/tests/flood $(BUILD)/tests/preload/disk.so $(BUILD)/tests/preload/clock.so
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BENCH_BARE) $(BUILD)/tests/flood $(patsubst %,$(BUILD)/tests/preload/%.so,disk clock turns)
 	$(Q)BUILD=$(BUILD) bench/processes --rounds $(ROUNDS) $(if $(QUICK),--quick) $(ONLY)
 
 bench-page: ## benchmark: benchmark the web UI with 400 screens in Chromium [BASE_BUILD=folder ROUNDS=3]

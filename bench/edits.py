@@ -4,21 +4,22 @@ import argparse
 import datetime
 import pathlib
 import statistics
+import struct
 import threading
 import time
 from collections.abc import Callable
 from typing import Any
 
-import case
 from control import Control
 from crowd import Crowd
 from figures import say
-from lab import Lab, wait_for
+from lab import Lab, preload, wait_for
 
 SCREENS, SOURCES, ROOMS, PRESETS = 900, 100, 90, 256
 DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
 AFTERMATH_S = 1.5  # for the save, and for the events of an open page
-IDLE_S = 0.002
+QUIET_MS = 100  # of CPU time in AFTERMATH_S; the announcements alone take less
+TURN = struct.Struct("q")
 REMOVAL = {"number": None}
 
 Request = tuple[str, str, Any]
@@ -30,7 +31,11 @@ class Site:
     Only rooms and patterns reach the screen "spare". A page is open."""
 
     def __init__(self, lab: Lab, divisor: int) -> None:
-        self.control = Control(lab.host("office"), site={"time_zone": "UTC"}).start()
+        office = lab.host("office")
+        self.turns = office.root / "turns"
+        self.turns.write_bytes(TURN.pack(0))
+        self.control = Control(office, site={"time_zone": "UTC"})
+        self.control.start({"LD_PRELOAD": preload("turns"), "YOKE_TEST_TURNS": str(self.turns)})
         self.screens = [f"tv-{n}" for n in range(SCREENS // divisor - 1)]
         self.sources = [f"src-{n}" for n in range(SOURCES // divisor)]
         crowd = Crowd(lab.host("crowd"))
@@ -66,60 +71,57 @@ class Site:
             "PUT", f"/schedules/s{number}", {"salvo": f"p{number}", "days": DAYS, "times": [f"{due:%H:%M}"]}
         )
 
+    def add_staff(self) -> None:
+        for number in range(len(self.rooms)):
+            self.control.call("PUT", f"/accounts/staff-{number}", {"role": "staff", "rooms": [f"r{number}"]})
+
     def longest_turn_ms(self, request: Request) -> float:
-        """The longest stretch of CPU time in which the event loop has not waited, during the call and after it."""
+        """The most CPU time between two polls of the event loop, during the call and the work that it leaves."""
+        with self.turns.open("r+b") as turns:
+            turns.write(TURN.pack(0))
+        self.control.call(*request)
+        self.wait_until_quiet()
+        return int(TURN.unpack(self.turns.read_bytes())[0]) / 1e6
+
+    def wait_until_quiet(self) -> None:
         assert self.control.process is not None
-        task = pathlib.Path(f"/proc/{self.control.process.pid}/task/{self.control.process.pid}")
-        answers: list[int] = []
-        call = threading.Thread(target=lambda: answers.append(status_of(self.control, request)))
-        longest = 0.0
-        began, waits = cpu_ms(task), count_waits(task)
-        call.start()
-        until = time.monotonic() + AFTERMATH_S
-        while time.monotonic() < until:
-            time.sleep(IDLE_S)
-            now, waits_now = cpu_ms(task), count_waits(task)
-            longest = max(longest, now - began)
-            if waits_now != waits:
-                began, waits = now, waits_now
-            if call.is_alive() or now - began > 50:
-                until = time.monotonic() + AFTERMATH_S
-        case.equal(answers, [200], f"the status of {request}")
-        return longest
+        schedstat = pathlib.Path(f"/proc/{self.control.process.pid}/schedstat")
+        busy_ms = float("inf")
+        while busy_ms > QUIET_MS:
+            began = cpu_ms(schedstat)
+            time.sleep(AFTERMATH_S)
+            busy_ms = cpu_ms(schedstat) - began
 
 
-def status_of(control: Control, request: Request) -> int:
-    response = control.send(*request).getresponse()
-    response.read()
-    return int(response.status)
-
-
-def cpu_ms(task: pathlib.Path) -> float:
-    return int((task / "schedstat").read_text().split()[0]) / 1e6
-
-
-def count_waits(task: pathlib.Path) -> int:
-    return int((task / "status").read_text().partition("\nvoluntary_ctxt_switches:")[2].split()[0])
+def cpu_ms(schedstat: pathlib.Path) -> float:
+    return int(schedstat.read_text().split()[0]) / 1e6
 
 
 def check(method: str, path: str, body: Any) -> Request:
     return "POST", "/impact", {"edits": [{"method": method, "path": path, "body": body}]}
 
 
-def repeatable(site: Site) -> dict[str, Callable[[int], Request]]:
-    """By the number of the round."""
+def checks(site: Site) -> dict[str, Request]:
     named, moved = site.screens[1], {"screens": [*site.rooms[0], site.screens[2]]}
     return {
+        "check-move": check("PUT", "/rooms/r0", moved),
+        "check-remove": check("PUT", "/screens/spare", REMOVAL),
+        "check-remove-named": check("PUT", f"/screens/{named}", REMOVAL),
+        "check-replace-named": check("PUT", "/screens/new", {"replaces": named}),
+        "check-room-sources": check("PUT", "/rooms/r0", {"sources": ["src-2"]}),
+        "check-new-room": check("PUT", "/rooms/Terrace", {"screens": []}),
+    }
+
+
+def repeatable() -> dict[str, Callable[[int], Request]]:
+    """By the number of the round."""
+    return {
         "state": lambda _: ("GET", "/state", None),
-        "check-move": lambda _: check("PUT", "/rooms/r0", moved),
-        "check-remove": lambda _: check("PUT", "/screens/spare", REMOVAL),
         "note": lambda n: ("PUT", "/sources/src-3", {"note": f"Match {n}"}),
         "link": lambda _: ("PUT", "/accounts/manager", {"token": True}),
         "order-sources": lambda n: ("PUT", "/sources/src-3", {"place": n}),
         "order-rooms": lambda n: ("PUT", "/rooms/r1", {"place": n}),
         "order-presets": lambda n: ("PUT", "/salvos/p1", {"place": n}),
-        "check-remove-named": lambda _: check("PUT", f"/screens/{named}", REMOVAL),
-        "check-replace-named": lambda _: check("PUT", "/screens/new", {"replaces": named}),
     }
 
 
@@ -129,7 +131,6 @@ def single(site: Site) -> dict[str, Request]:
     return {
         "move": ("PUT", "/rooms/r0", {"screens": [*site.rooms[0], site.screens[2]]}),
         "week-after-move": ("GET", "/week", None),
-        "check-room-sources": check("PUT", "/rooms/r0", {"sources": ["src-2"]}),
         "room-sources": ("PUT", "/rooms/r0", {"sources": ["src-2"]}),
         "rename-room": ("PUT", "/rooms/r1", {"name": "Terrace"}),
         "rename-screen": ("PUT", "/screens/tv-3", {"name": "Door"}),
@@ -153,10 +154,14 @@ def edits(args: argparse.Namespace) -> None:
     for divisor in (10,) if args.quick else (10, 1):
         with Lab() as lab:
             site = Site(lab, divisor)
+            site.wait_until_quiet()
             figures = {
                 name: statistics.median(site.longest_turn_ms(request(n)) for n in range(min(args.rounds, 3)))
-                for name, request in repeatable(site).items()
+                for name, request in repeatable().items()
             }
+            figures |= {name: site.longest_turn_ms(request) for name, request in checks(site).items()}
+            site.add_staff()
+            figures |= {f"{name}-staff": site.longest_turn_ms(request) for name, request in checks(site).items()}
             figures |= {name: site.longest_turn_ms(request) for name, request in single(site).items()}
             for name, turn_ms in figures.items():
                 say(f"edit-{name}", screens=SCREENS // divisor, turn_ms=turn_ms, states=turn_ms / figures["state"])
