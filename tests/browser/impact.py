@@ -2,10 +2,18 @@
 
 from case import equal, true
 from device_panel import PANEL, choose_setting, field, open_device
-from engineer import ROOMS, SOURCES, press, wait_device, write
+from engineer import ROOMS, SOURCES, choose, press, wait_device, write
 from venue import Venue
+from week_view import fill
 
 WARNING = "dialog .form-warning"
+LOSE_NEXT_RESPONSE = """const real = fetch;
+window.fetch = async (url, options) => {
+  const response = await real(url, options);
+  if (options?.method !== "PUT") return response;
+  window.fetch = real;
+  throw new TypeError("the response was lost");
+}"""
 
 
 def test_an_edit_names_what_it_will_break(lab):
@@ -69,3 +77,66 @@ def test_dialogs_say_which_access_stays(lab):
         admin.tab("setup/accounts")
         press(admin, ("Till", "Password"))
         admin.wait_text("dialog", "signed out on all devices. The sign-in link stays valid")
+
+
+def test_the_dialog_says_for_whom_a_wall_stops_and_what_a_replacement_cannot_do(lab):
+    venue = Venue(lab, {}, SOURCES, real=False)
+    for screen in ("bar-1", "bar-2", "bar-3", "lounge-1", "tablet"):
+        can = ["power"] if screen == "tablet" else ["power", "tile", "volume"]
+        venue.crowd.add(screen, "consumer", "Tablet" if screen == "tablet" else f"TV {screen[-1]}", can=can)
+    venue.control.wait_heard("bar-1", "bar-2", "bar-3", "lounge-1", "tablet")
+    venue.put("rooms", "Bar", screens=["bar-*"])
+    venue.put("rooms", "Lounge", screens=["lounge-1"])
+    venue.put("walls", "Big", layout="1x2", screens=["bar-1", "bar-2"])
+    venue.put("salvos", "Match", lines=[{"screen": "Big", "source": "satellite"}])
+    venue.put("salvos", "Evening", lines=[{"screen": "bar-*", "source": "news"}])
+    venue.put("schedules", "Daily", salvo="Evening", days=["mon"], times=["18:00"])
+    venue.put("accounts", "Till", role="staff", rooms=["Bar"])
+    venue.control.switch(["Big"], "news")
+    with venue.page("admin", "admin") as admin:
+        open_device(admin, "bar-1")
+        choose_setting(admin, "Room", "Lounge")
+        admin.wait_text(
+            WARNING,
+            "These presets will stop working: Match (for the account Till). "
+            "These video walls will stop working: Big (for the account Till).",
+        )
+        admin.does("Cancel", answer="Nothing was changed")
+        equal(
+            admin.run("return staffText({accounts: [], rooms: ['Bar'], other_rooms: true}).replace(/[^\\w ,]/g, '')"),
+            "staff of Bar, another room",
+            "what a caller reads who may not list accounts",
+        )
+
+        venue.crowd.stop("bar-2")
+        wait_device(venue, "bar-2", replaceable=True)
+        open_device(admin, "bar-2")
+        press(admin, "Replace")
+        choose(admin, "tablet (Tablet)")
+        admin.press(".form-dialog .danger")
+        admin.wait_text(WARNING, "Daily (for 1 of 3 screens)")
+        admin.wait_text(WARNING, "These video walls will stop working: Big (completely).")
+        admin.wait_text(WARNING, "The replacement will not match bar-*. Give it a name that matches")
+        admin.does("Save anyway", answer="Replaced")
+        admin.tab("screens")
+        admin.wait(
+            "the wall's advice",
+            lambda: "does not support video walls" in admin.run("return wallProblems()[0]?.text ?? ''"),
+        )
+
+
+def test_a_schedule_is_not_saved_twice_after_a_lost_response(lab):
+    venue = Venue(lab, ROOMS, SOURCES, real=False)
+    venue.put("salvos", "Match", lines=[{"screen": "room:Bar", "source": "news"}])
+    with venue.page("admin", "admin") as admin:
+        admin.tab("schedules")
+        admin.press("Add schedule")
+        choose(admin, "Match")
+        fill(admin, "Time", "20:00")
+        admin.run(LOSE_NEXT_RESPONSE)
+        admin.press("Save")
+        admin.wait("the saved schedule", lambda: admin.run("return model.schedules.has('Match')"))
+        admin.wait_text("dialog .form-problem", "The server is not responding")
+        admin.press("Save")
+        admin.wait_text("dialog .form-problem", "already")
+        equal([one["name"] for one in venue.control.call("GET", "/state")["schedules"]], ["Match"], "the schedules")

@@ -2,23 +2,45 @@
 
 /**
  * @typedef {{method: string, path: string, body?: object}} PlannedEdit
- * @typedef {{type: string, name: string, lost: number, total: number, partly: number}} Dependent
+ * @typedef {{accounts: string[], rooms: string[], other_rooms: boolean}} OnlyFor
+ * @typedef {{type: string, name: string, lost: number, total: number, partly: number, pattern?: string, only_for?: OnlyFor}} Dependent
  */
 
+/** @type {(who: OnlyFor) => string} */
+function staffText({ accounts, rooms, other_rooms: hasOthers }) {
+  if (accounts.length > 0) {
+    return `the ${accounts.length === 1 ? "account" : "accounts"} ${fewText(accounts.map(nameText))}`;
+  }
+  return "staff of " + fewText([...rooms.map(nameText), ...(hasOthers ? ["another room"] : [])]);
+}
+
 /** @type {(item: Dependent) => string} */
-function lostScreensText({ name, lost, total, partly }) {
+function lostScreensText({ name, lost, total, partly, only_for: onlyFor }) {
+  const isComplete = lost === total && partly === 0;
+  if (onlyFor) {
+    return `${nameText(name)} (${isComplete ? "" : "in part, "}for ${staffText(onlyFor)})`;
+  }
   const extent = `${partly > 0 ? "in part, " : ""}for ${lost} of ${count(total, "screen")}`;
-  return `${nameText(name)} (${lost === total && partly === 0 ? "completely" : extent})`;
+  return `${nameText(name)} (${isComplete ? "completely" : extent})`;
+}
+
+/** @type {(dependents: Dependent[]) => string[]} */
+function patternAdvice(dependents) {
+  const patterns = new Set(dependents.flatMap(({ pattern }) => (pattern ? [plain(pattern)] : [])));
+  return [...patterns].map(
+    (pattern) =>
+      `The replacement will not match ${pattern}. Give it a name that matches, or select its room in the preset instead.`,
+  );
 }
 
 /** @type {[type: string, heading: string, textOf?: (item: Dependent) => string][]} */
 const IMPACT_LINES = [
   ["schedule", "These schedules will stop working", lostScreensText],
   ["salvo", "These presets will stop working", lostScreensText],
-  ["wall", "These video walls will have a gap"],
+  ["wall", "These video walls will stop working", lostScreensText],
   ["screen", "It is in use on"],
   ["fallback", "These screens will lose their fallback"],
-  ["link", "These devices will lose their link to it"],
+  ["link", "These devices will lose their link"],
   ["kept-source", "These screens keep showing a source that their room will not offer, until you switch them"],
   ["kept-fallback", "These screens keep a fallback that their room will not offer, until you change it"],
 ];
@@ -45,8 +67,8 @@ async function impactOf(edits) {
   });
   const hidden =
     answer.hidden > 0 &&
-    `This affects ${count(answer.hidden, "preset or schedule", "presets or schedules")} outside your rooms.`;
-  return { warning: [...lines, hidden].filter(Boolean).join("\n") };
+    `This affects ${count(answer.hidden, "preset, schedule or wall", "presets, schedules or walls")} outside your rooms.`;
+  return { warning: [...lines, ...patternAdvice(answer.dependents), hidden].filter(Boolean).join("\n") };
 }
 
 const removal = { isOpening: false };

@@ -162,6 +162,7 @@ static void on_tick(struct yk_control *control)
         yk_routes_advance(control);
         yk_records_expire(control);
     }
+    yk_scheduler_tick(control);
 }
 
 static void on_wall(struct yk_control *control, int64_t wall_ns)

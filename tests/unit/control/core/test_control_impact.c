@@ -11,6 +11,18 @@
 #define REMOVE(path) PUT(path, "{'number':null}")
 #define PROBLEM(who) json_string_value(trace_get(who " GET /schedules/open", "problem"))
 
+static void append_only_for(char *text, size_t size, const json_t *only_for)
+{
+    if (json_array_size(json_object_get(only_for, "accounts")) > 0) {
+        yk_append(text, size, " ", "for %s",
+                  trace_members(json_object_get(only_for, "accounts"), NULL));
+    } else if (only_for != NULL) {
+        yk_append(text, size, " ", "in [%s]%s",
+                  trace_members(json_object_get(only_for, "rooms"), NULL),
+                  yk_flag_of(only_for, "other_rooms") ? " and elsewhere" : "");
+    }
+}
+
 static const char *impact(const char *who, const char *edits)
 {
     static char text[1024];
@@ -25,6 +37,10 @@ static const char *impact(const char *who, const char *edits)
         yk_append(text, sizeof text, ", ", "%s %s %d/%d", yk_text_of(item, "type"),
                   yk_text_of(item, "name"), (int)yk_integer_of(item, "lost"),
                   (int)yk_integer_of(item, "total"));
+        append_only_for(text, sizeof text, json_object_get(item, "only_for"));
+        if (yk_text_of(item, "pattern") != NULL) {
+            yk_append(text, sizeof text, " ", "(%s)", yk_text_of(item, "pattern"));
+        }
     }
     if (yk_integer_of(answer, "hidden") > 0) {
         yk_append(text, sizeof text, ", ", "%d hidden", (int)yk_integer_of(answer, "hidden"));
@@ -152,7 +168,7 @@ START_TEST(a_link_makes_a_computer_that_rooms_lose)
     schedule("anna", "{'screen':'tv-1','source':'pc'},{'screen':'tv-2','source':'sat'}");
     CALL(SWITCH("anna", "tv-1", "pc"), "tv-1>pc saved");
     IMPACT("root", PUT("/screens/seat", "{'belongs':'pc'}"),
-           "schedule open 2/2, kept-source TV 1 1/1");
+           "schedule open 2/2, salvo Open 2/2 for anna, kept-source TV 1 1/1");
     IMPACT("root",
            PUT("/screens/seat", "{'belongs':'pc'}") "," PUT("/sources/pc", "{'everywhere':true}"),
            "");
@@ -209,6 +225,109 @@ START_TEST(an_account_with_rooms_learns_no_other_names)
     MENTIONS(PROBLEM("marc"), "(Patio: news is not available in this room)");
     ck_assert_str_eq(PROBLEM("anna"),
                      "preset Open cannot run completely; ask an operator of all rooms");
+}
+END_TEST
+
+START_TEST(what_stops_only_for_staff_names_them_as_far_as_the_caller_may_know)
+{
+    open_site();
+    CALL("root PUT /walls/Main {'layout':'1x2','screens':['tv-1','tv-2']}", "ok");
+    CALL("root PUT /salvos/Both "
+         "{'lines':[{'screen':'tv-1','source':'sat'},{'screen':'tv-10','source':'sat'}]}",
+         "ok");
+    CALL("root PUT /salvos/All {'lines':[{'screen':'*','source':'sat'}]}", "ok");
+    CALL("root PUT /rooms/Yard {'screens':['patio']}", "ok");
+    CALL("root PUT /accounts/sam {'role':'staff','rooms':['Bar']}", "ok");
+    CALL("root PUT /accounts/vic {'role':'viewer','rooms':['Bar']}", "ok");
+    CALL("root PUT /accounts/ada {'role':'admin','rooms':['Bar','Yard']}", "ok");
+    IMPACT("root", PUT("/rooms/Yard", "{'screens':['patio','tv-1']}"),
+           "salvo Both 1/1 for anna sam, wall Main 1/1 for anna sam");
+    IMPACT("root", PUT("/rooms/Yard", "{'screens':['patio','tv-*']}"), "");
+    IMPACT("root", PUT("/accounts/ada", "{'rooms':['Yard']}"), "");
+
+    CALL("root PUT /salvos/Old "
+         "{'lines':[{'screen':'room:Yard','source':'sat'},{'screen':'tv-1','source':'sat'}]}",
+         "ok");
+    CALL("root DELETE /rooms/Yard", "ok");
+    IMPACT("root", PUT("/rooms/Yard", "{'screens':['patio']}"), "salvo Old 1/1 for anna sam ada");
+    CALL("root DELETE /salvos/Old", "ok");
+    CALL("root PUT /rooms/Yard {'screens':['patio']}", "ok");
+    CALL("root PUT /accounts/ada {'rooms':['Bar','Yard']}", "ok");
+
+    /* Marc may not list accounts. */
+    CALL("root PUT /accounts/yann {'role':'staff','rooms':['Yard']}", "ok");
+    IMPACT("marc", PUT("/walls/Main", "{'layout':'1x2','screens':['tv-1','patio']}"), "");
+    CALL("root PUT /salvos/Match {'lines':[{'screen':'Main','set':{'power':'on'}}]}", "ok");
+    IMPACT("marc", PUT("/walls/Main", "{'layout':'1x2','screens':['tv-1','patio']}"),
+           "salvo Match 2/2 in [Bar]");
+    CALL("root PUT /salvos/Doors {'lines':[{'screen':'P*','source':'sat'}]}", "ok");
+    CALL("root PUT /screens/tv-10 {'name':'Porch'}", "ok");
+    IMPACT("root", PUT("/sources/sat", "{'everywhere':false}"),
+           "salvo Both 2/2 for anna sam ada, salvo All 4/4 for anna sam ada yann, "
+           "salvo Doors 2/2 for anna sam ada yann, kept-source Porch 1/1, "
+           "kept-source TV 1 1/1, kept-source TV 2 1/1");
+}
+END_TEST
+
+START_TEST(a_replacement_loses_its_own_presets_and_followers)
+{
+    open_site();
+    CALL("root PUT /screens/seat {'follows':'patio'}", "ok");
+    CALL("root PUT /salvos/All {'lines':[{'screen':'*','source':'sat'}]}", "ok");
+    CALL("root PUT /salvos/Both "
+         "{'lines':[{'screen':'tv-1','source':'sat'},{'screen':'patio','source':'pc'}]}",
+         "ok");
+    schedule("marc", "{'screen':'patio','source':'news'}");
+    trace_switch_off("tv-1");
+    IMPACT("root", PUT("/screens/patio", "{'replaces':'tv-1'}"),
+           "schedule open 1/1, salvo Both 1/2, salvo Open 1/1, link Seat 1/1");
+    CALL("root PUT /screens/patio {'replaces':'tv-1'}", "ok");
+    trace_restart();
+    ck_assert_str_eq(PROBLEM("root"),
+                     "preset Open cannot run completely (it has no screens); edit the preset");
+    MENTIONS(json_string_value(trace_get("root POST /salvos/Open/run {}", "text")),
+             "the preset has no screens");
+    CALL("root POST /salvos/Both/run {}", "patio>sat saved");
+    CALL("root PUT /salvos/Open {'lines':[{'screen':'patio','source':'news'}]}", "ok");
+    ck_assert_ptr_null(PROBLEM("root"));
+}
+END_TEST
+
+START_TEST(what_a_replacement_cannot_take_over_is_named)
+{
+    open_site();
+    bar_node("patio")->traits.can &=
+        (yk_setting_set) ~(YK_SETTING_BIT(YK_SETTING_VOLUME) | YK_SETTING_BIT(YK_SETTING_TILE));
+    bar_describe("patio");
+    CALL("root PUT /walls/Main {'layout':'1x2','screens':['tv-1','tv-2']}", "ok");
+    CALL("root PUT /salvos/Loud {'lines':[{'screen':'tv-1','source':'sat','set':{'volume':90}}]}",
+         "ok");
+    CALL("root PUT /salvos/Named {'lines':[{'screen':'TV *','source':'sat'}]}", "ok");
+    schedule("marc", "{'screen':'tv-*','source':'news'}");
+    trace_switch_off("tv-1");
+    IMPACT("root", PUT("/screens/patio", "{'replaces':'tv-1'}"),
+           "schedule open 1/3 (tv-*), salvo Loud 1/1, salvo Open 1/3 (tv-*), wall Main 2/2");
+    IMPACT("root", PUT("/screens/patio", "{'replaces':'tv-1','name':'tv-one'}"),
+           "salvo Loud 1/1, salvo Named 1/3 (TV *), wall Main 2/2");
+}
+END_TEST
+
+START_TEST(monitoring_forgets_a_removed_or_replaced_device)
+{
+    const struct yk_id removed = yk_id_from("tv-1"), replaced = yk_id_from("tv-2");
+
+    open_site();
+
+    const struct yk_peers *peers = &yk_control_observer(bar.control)->site.peers;
+
+    trace_switch_off("tv-2");
+    CALL("root PUT /screens/patio {'replaces':'tv-2'}", "ok");
+    remove_device("screens", "tv-1");
+    ck_assert_ptr_null(yk_peers_find(peers, &removed));
+    ck_assert_ptr_null(yk_peers_find(peers, &replaced));
+    bar_power("tv-1", true);
+    pass(SETTLED);
+    ck_assert(yk_peers_is_live(peers, &removed));
 }
 END_TEST
 
@@ -276,6 +395,52 @@ START_TEST(each_edit_that_breaks_a_schedule_shows_at_once)
         CALL(edits[i], "ok");
         ck_assert_msg(PROBLEM("root") != NULL, "%s", edits[i]);
     }
+}
+END_TEST
+
+/* The problem that the last event about this schedule has shown. */
+static const char *shown_problem(const char *name)
+{
+    for (size_t i = json_array_size(bar.events); i > 0; i--) {
+        const json_t *event = json_array_get(json_array_get(bar.events, i - 1), 1);
+        const json_t *schedule = json_object_get(event, "schedule");
+
+        if (yk_text_is(yk_text_of(schedule, "name"), name)) {
+            return yk_text_of(schedule, "problem");
+        }
+    }
+    return NULL;
+}
+
+START_TEST(many_schedules_are_planned_a_few_at_a_time)
+{
+    enum { SCHEDULES = 256 };
+    const char *last = "s255";
+
+    open_site();
+    CALL("root PUT /salvos/Open "
+         "{'lines':[{'screen':'*','source':'news','set':{'power':'on','volume':9,"
+         "'mute':false,'rotate':0,'fallback':'sat','message':'Hello'}}]}",
+         "ok");
+    for (int i = 0; i < SCHEDULES; i++) {
+        ANSWER(bar_call("root PUT /schedules/s%d {'salvo':'Open','times':['%02d:%02d']," DAILY "}",
+                        i, 12 + i / 60, i % 60),
+               "ok");
+    }
+    ck_assert_ptr_null(json_object_get(bar.control->notes, "schedules"));
+    CALL("root GET /events", "ok");
+    pass(SETTLED);
+
+    CALL("root PUT /rooms/Bar {'sources':['news']}", "ok");
+    ck_assert_ptr_null(json_object_get(bar.control->notes, "schedules"));
+    pass(2 * YK_SECOND);
+    MENTIONS(yk_text_of(bar.control->notes, "schedules"), "and 252 more");
+    MENTIONS(shown_problem(last), "(Patio: news is not available in this room)");
+
+    CALL("root PUT /sources/news {'everywhere':true}", "ok");
+    pass(SETTLED);
+    ck_assert_ptr_null(json_object_get(bar.control->notes, "schedules"));
+    ck_assert_ptr_null(shown_problem(last));
 }
 END_TEST
 
@@ -556,7 +721,12 @@ int main(void)
         a_link_makes_a_computer_that_rooms_lose,
         rooms_presets_and_accounts_have_schedules,
         an_account_with_rooms_learns_no_other_names,
+        what_stops_only_for_staff_names_them_as_far_as_the_caller_may_know,
+        a_replacement_loses_its_own_presets_and_followers,
+        what_a_replacement_cannot_take_over_is_named,
+        monitoring_forgets_a_removed_or_replaced_device,
         an_edit_that_changes_no_plan_costs_none,
+        many_schedules_are_planned_a_few_at_a_time,
         each_edit_that_breaks_a_schedule_shows_at_once,
         bad_requests_are_refused,
         a_skipped_setting_is_no_loss_and_a_lost_one_is_only_a_part,

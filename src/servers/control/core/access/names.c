@@ -243,25 +243,45 @@ struct yk_device *yk_call_device(struct yk_call *call, const char *word, enum yk
 
 /* ---- several screens */
 
-/* Returns a new list of the screens in `room`, or of those that match `word` if that is NULL. */
+/* The screens in `room`, or those that match `pattern` if that is NULL. */
+struct selection {
+    const struct yk_rights *rights;
+    const char *room;
+    struct yk_pattern pattern;
+    enum yk_kind kind;
+};
+
+static bool is_selected(const struct selection *selection, const struct yk_device *device)
+{
+    struct yk_control *control = selection->rights->control;
+
+    return is_candidate(selection->rights, device, YK_ROLE_CONSUMER) &&
+           (selection->room != NULL ? yk_text_is(device->room, selection->room)
+                                    : yk_index_matches(control, &selection->pattern, device)) &&
+           (selection->kind == YK_KIND_NONE ||
+            (device->kind == selection->kind && !yk_is_left_out(control, yk_device_id(device))));
+}
+
+/* Returns a new list of IDs. */
 static json_t *match_screens(const struct yk_rights *rights, const char *word, const char *room,
                              enum yk_kind kind)
 {
-    struct yk_pattern pattern = yk_pattern_of(word);
+    struct selection selection = {rights, room, yk_pattern_of(word), kind};
+    struct yk_device **all = yk_devices_in_order(rights->control);
     json_t *ids = json_array();
 
-    for (struct yk_device **at = rights->among != NULL ? rights->among
-                                                       : yk_devices_in_order(rights->control);
-         *at != NULL; at++) {
-        if (is_candidate(rights, *at, YK_ROLE_CONSUMER) &&
-            (room != NULL ? yk_text_is((*at)->room, room)
-                          : yk_index_matches(rights->control, &pattern, *at)) &&
-            (kind == YK_KIND_NONE ||
-             ((*at)->kind == kind && !yk_is_left_out(rights->control, yk_device_id(*at))))) {
+    for (struct yk_device **at = rights->among != NULL ? rights->among : all; *at != NULL; at++) {
+        if (is_selected(&selection, *at)) {
             json_array_append_new(ids, json_string(yk_device_id(*at)));
         }
     }
-    yk_pattern_free(&pattern);
+    for (struct yk_device **at = all; rights->among != NULL && *at != NULL; at++) {
+        if (is_selected(&selection, *at) && !yk_list_has(ids, yk_device_id(*at))) {
+            json_array_append_new(ids, json_string(yk_device_id(*at)));
+            break;
+        }
+    }
+    yk_pattern_free(&selection.pattern);
     return ids;
 }
 

@@ -71,13 +71,18 @@ static void remove_from_box(struct yk_call *edit)
 static void apply(struct yk_rehearsal *rehearsal, const struct yk_call *edit)
 {
     struct yk_control *after = &rehearsal->after;
+    const char *successor = yk_text_of(edit->body, "replaces") != NULL ? edit->name : NULL;
     const char *table = NULL, *key = NULL;
     json_t *records = NULL, *record = NULL;
 
-    if (yk_text_is(edit->table, "salvos")) {
-        json_object_set(rehearsal->edited, edit->name, json_true());
-    } else if (!yk_text_is(edit->table, "accounts") && !yk_text_is(edit->table, YK_WALLS)) {
+    if (yk_text_is(edit->table, "salvos") || yk_text_is(edit->table, "accounts") ||
+        yk_text_is(edit->table, YK_WALLS)) {
+        json_object_set(yk_object_in(rehearsal->edited, edit->table), edit->name, json_true());
+    } else {
         rehearsal->changes_devices = true;
+    }
+    if (successor != NULL) {
+        json_object_set(rehearsal->successors, successor, json_true());
     }
     json_object_foreach (edit->changes, table, records) {
         json_object_foreach (records, key, record) {
@@ -87,8 +92,7 @@ static void apply(struct yk_rehearsal *rehearsal, const struct yk_call *edit)
                 json_object_del(yk_records(after, table), key);
             } else {
                 yk_table_remove(&after->devices, yk_device_find(after, key));
-                json_object_set(rehearsal->removed, key,
-                                json_boolean(json_object_get(edit->body, "replaces") == NULL));
+                json_object_set_new(rehearsal->removed, key, json_pack("s?", successor));
             }
         }
     }
@@ -121,34 +125,6 @@ static json_t *rehearse(struct yk_rehearsal *rehearsal, json_t *who, const json_
 
 /* ---- the differences */
 
-static size_t count_gaps(const struct yk_control *control, const json_t *wall)
-{
-    size_t gaps = 0;
-
-    for (unsigned cell = 0; cell < yk_wall_cells(wall); cell++) {
-        gaps += yk_wall_screen(control, wall, cell) == NULL;
-    }
-    return gaps;
-}
-
-static void compare_walls(struct yk_rehearsal *rehearsal)
-{
-    const struct yk_rights *rights = rehearsal->rights;
-    const char *name = NULL;
-    json_t *wall = NULL;
-
-    json_object_foreach (yk_records(rights->control, YK_WALLS), name, wall) {
-        size_t before = count_gaps(rights->control, wall);
-        size_t after = count_gaps(&rehearsal->after, yk_record(&rehearsal->after, YK_WALLS, name));
-
-        if (after > before) {
-            yk_rehearsal_add(
-                rehearsal, "wall", yk_sees_wall(rights, wall) ? name : NULL,
-                (struct yk_loss){.lost = after - before, .total = yk_wall_cells(wall) - before});
-        }
-    }
-}
-
 /* A device that another one depends on, and the types under which that one is then listed. */
 struct use {
     const char *id;
@@ -164,12 +140,29 @@ static const char *type_of_loss(struct yk_rehearsal *rehearsal, const struct use
     const struct yk_device *is = yk_device_find(&rehearsal->after, use->id);
 
     if (was == NULL || is == NULL) {
-        return was != NULL && yk_flag_of(rehearsal->removed, use->id) ? use->if_removed : NULL;
+        return json_is_null(json_object_get(rehearsal->removed, use->id)) ? use->if_removed : NULL;
     }
     return yk_room_offers(control, before->room, was) &&
                    !yk_room_offers(&rehearsal->after, after->room, is)
                ? use->if_withdrawn
                : NULL;
+}
+
+static void add_device(struct yk_rehearsal *rehearsal, const char *type,
+                       const struct yk_device *device)
+{
+    if (type != NULL) {
+        yk_rehearsal_add(rehearsal, type,
+                         yk_sees_device(rehearsal->rights, device) ? yk_device_name(device) : NULL,
+                         (struct yk_loss){.lost = 1, .total = 1});
+    }
+}
+
+/* A replacement takes over the followers of the old device, and loses its own. */
+static bool loses_link(const struct yk_rehearsal *rehearsal, const char *link)
+{
+    return link != NULL && (json_is_null(json_object_get(rehearsal->removed, link)) ||
+                            yk_flag_of(rehearsal->successors, link));
 }
 
 static void compare_devices(struct yk_rehearsal *rehearsal)
@@ -179,18 +172,16 @@ static void compare_devices(struct yk_rehearsal *rehearsal)
         struct yk_settings settings = yk_settings_goal(&(*at)->setting_state);
         const struct yk_device *after = yk_device_find(&rehearsal->after, yk_device_id(*at));
         const struct use uses[] = {{(*at)->position.source.text, "screen", "kept-source"},
-                                   {settings.fallback.text, "fallback", "kept-fallback"},
-                                   {yk_device_link(*at), "link", NULL}};
+                                   {settings.fallback.text, "fallback", "kept-fallback"}};
 
-        for (size_t i = 0; after != NULL && i < sizeof uses / sizeof *uses; i++) {
-            const char *type = type_of_loss(rehearsal, &uses[i], *at, after);
-
-            if (type != NULL) {
-                yk_rehearsal_add(rehearsal, type,
-                                 yk_sees_device(rehearsal->rights, *at) ? yk_device_name(*at)
-                                                                        : NULL,
-                                 (struct yk_loss){.lost = 1, .total = 1});
-            }
+        if (after == NULL || yk_flag_of(rehearsal->successors, yk_device_id(*at))) {
+            continue;
+        }
+        for (size_t i = 0; i < sizeof uses / sizeof *uses; i++) {
+            add_device(rehearsal, type_of_loss(rehearsal, &uses[i], *at, after), *at);
+        }
+        if (loses_link(rehearsal, yk_device_link(*at))) {
+            add_device(rehearsal, "link", *at);
         }
     }
 }
@@ -231,6 +222,7 @@ void yk_impact_answer(struct yk_call *call,
 
     rehearsal->rights = &call->rights;
     rehearsal->removed = json_object();
+    rehearsal->successors = json_object();
     rehearsal->edited = json_object();
     rehearsal->dependents = json_array();
     copy_control(&rehearsal->after, call->control);
@@ -239,8 +231,7 @@ void yk_impact_answer(struct yk_call *call,
         refusal = rehearse(rehearsal, who, json_array_get(edits, i), handle);
     }
     if (refusal == NULL) {
-        yk_rehearsal_compare_presets(rehearsal);
-        compare_walls(rehearsal);
+        yk_rehearsal_compare_work(rehearsal);
     }
     if (refusal == NULL && rehearsal->changes_devices) {
         compare_devices(rehearsal);
@@ -250,6 +241,7 @@ void yk_impact_answer(struct yk_call *call,
                              rehearsal->hidden, "refusal", refusal));
     free_copy(&rehearsal->after);
     json_decref(rehearsal->removed);
+    json_decref(rehearsal->successors);
     json_decref(rehearsal->edited);
     json_decref(who);
     free(rehearsal);

@@ -1,71 +1,16 @@
 #include <stdlib.h>
 
-#include "control/core/access/visibility.h"
-#include "control/core/calls/impact_scope.h"
-#include "control/core/calls/rehearsal.h"
+#include "control/core/calls/impact_staff.h"
+#include "control/core/calls/impact_work.h"
+#include "control/core/model/wall_record.h"
 #include "control/core/schedules/schedule.h"
-#include "control/core/switching/preset_check.h"
-
-/* Returns a new object, as yk_preset_check fills it. */
-static json_t *work_of(struct yk_control *control, const char *table, const char *name)
-{
-    json_t *work = json_object();
-
-    if (yk_text_is(table, YK_SCHEDULES)) {
-        struct yk_schedule schedule = yk_schedule_read(control, name);
-        json_t *obstacle = yk_schedule_obstacle(control, &schedule);
-
-        json_decref(obstacle != NULL
-                        ? obstacle
-                        : yk_preset_check(control, schedule.salvo, schedule.owner, work));
-    } else {
-        json_decref(yk_preset_check(control, name, YK_CONTROL_ROOT, work));
-    }
-    return work;
-}
-
-/* Takes over both objects. A removed screen is no loss unless a line still names it. */
-static struct yk_loss compare_work(const struct yk_rehearsal *rehearsal, json_t *before,
-                                   json_t *after)
-{
-    const struct yk_rights *rights = rehearsal->rights;
-    struct yk_loss loss = {0};
-    const char *id = NULL;
-    json_t *bits = NULL;
-
-    json_object_foreach (before, id, bits) {
-        bool is_seen = yk_sees_device(rights, yk_device_find(rights->control, id));
-        bool is_lost =
-            (json_integer_value(bits) & ~yk_integer_of(after, id)) != 0 &&
-            (yk_device_find(&rehearsal->after, id) != NULL || json_object_get(after, id) != NULL);
-
-        loss.is_any = loss.is_any || is_lost;
-        loss.needs_admin |= ((json_integer_value(bits) | yk_integer_of(after, id)) &
-                             YK_LINE_SETTINGS & ~YK_STAFF_SETTINGS) != 0;
-        loss.lost += is_seen && is_lost;
-        loss.partly += is_seen && is_lost && yk_integer_of(after, id) != 0;
-        loss.total += is_seen && json_integer_value(bits) != 0;
-    }
-    json_decref(before);
-    json_decref(after);
-    return loss;
-}
 
 static struct yk_loss loss_of(struct yk_rehearsal *rehearsal, const char *table, const char *name)
 {
-    return compare_work(rehearsal, work_of(rehearsal->rights->control, table, name),
-                        work_of(&rehearsal->after, table, name));
-}
-
-static void add_work(struct yk_rehearsal *rehearsal, const char *type, const char *table,
-                     const char *name, struct yk_loss loss)
-{
-    if (loss.is_any) {
-        yk_rehearsal_add(
-            rehearsal, type,
-            loss.lost > 0 && yk_view_type(rehearsal->rights, table, name) != NULL ? name : NULL,
-            loss);
-    }
+    return yk_impact_compare(
+        rehearsal,
+        yk_impact_work_of(yk_rights_of(rehearsal->rights->control, YK_CONTROL_ROOT), table, name),
+        yk_impact_work_of(yk_rights_of(&rehearsal->after, YK_CONTROL_ROOT), table, name), NULL);
 }
 
 static bool has_changed(const struct yk_rehearsal *rehearsal, const char *table, const char *key)
@@ -80,19 +25,19 @@ struct finding {
     struct yk_loss loss;
 };
 
-static bool may_lose(const struct yk_rehearsal *rehearsal, const struct yk_impact_scope *scope,
-                     const json_t *lines)
+static bool may_lose(struct yk_rehearsal *rehearsal, const struct yk_impact_scope *scope,
+                     const json_t *preset, const json_t *lines)
 {
-    json_t *before = json_object(), *after = json_object();
+    struct yk_impact_work before =
+        yk_impact_work_from(preset, yk_lines_check(scope->before, lines));
+    struct yk_impact_work after = yk_impact_work_from(preset, yk_lines_check(scope->after, lines));
 
-    json_decref(yk_lines_check(scope->before, lines, before));
-    json_decref(yk_lines_check(scope->after, lines, after));
+    /* These lines can fail where the whole preset does not, which would hide a new failure. And if
+     * a source has changed, even a gain can contradict one of the other lines. */
+    bool is_doubtful = (after.flaw != NULL || scope->after.among == NULL) &&
+                       !json_equal(before.screens, after.screens);
 
-    /* If a source has changed, even a gain can contradict one of the other lines. */
-    bool has_conflict = json_object_size(before) == 0 || json_object_size(after) == 0 ||
-                        (scope->after.among == NULL && !json_equal(before, after));
-
-    return compare_work(rehearsal, before, after).is_any || has_conflict;
+    return yk_impact_compare(rehearsal, before, after, NULL).is_any || is_doubtful;
 }
 
 /* Plans the whole preset only if it was edited, or if its affected lines lose something. */
@@ -104,7 +49,7 @@ static struct finding examine(struct yk_rehearsal *rehearsal, const struct yk_im
         rehearsal->changes_devices && !is_edited ? yk_impact_scope_lines(scope, preset) : NULL;
     struct finding finding = {.is_affected = is_edited || json_array_size(lines) > 0};
 
-    if (is_edited || (finding.is_affected && may_lose(rehearsal, scope, lines))) {
+    if (is_edited || (finding.is_affected && may_lose(rehearsal, scope, preset, lines))) {
         finding.loss = loss_of(rehearsal, "salvos", name);
     }
     json_decref(lines);
@@ -122,12 +67,30 @@ static void compare_schedule(struct yk_rehearsal *rehearsal, const struct yk_sch
         yk_record(&rehearsal->after, "salvos", schedule->salvo) != NULL;
 
     if (has_other_owner || preset.is_affected) {
-        add_work(rehearsal, "schedule", YK_SCHEDULES, schedule->name,
-                 runs_as_root ? preset.loss : loss_of(rehearsal, YK_SCHEDULES, schedule->name));
+        yk_impact_list(rehearsal, YK_SCHEDULES, schedule->name,
+                       runs_as_root ? preset.loss
+                                    : loss_of(rehearsal, YK_SCHEDULES, schedule->name));
     }
 }
 
-void yk_rehearsal_compare_presets(struct yk_rehearsal *rehearsal)
+/* Lists a preset or wall for everybody if root has the `loss`, and otherwise for the staff who lose
+ * something. An edit lists neither the record that it names, nor one that it deletes. */
+static void list_record(struct yk_rehearsal *rehearsal, const struct yk_impact_scope *scope,
+                        const char *table, const char *name, struct yk_loss loss)
+{
+    if (yk_rehearsal_names(rehearsal, table, name) ||
+        yk_record(&rehearsal->after, table, name) == NULL) {
+        return;
+    }
+    if (loss.is_any) {
+        yk_impact_list(rehearsal, table, name, loss);
+    } else {
+        yk_impact_compare_staff(rehearsal, has_changed(rehearsal, table, name) ? NULL : scope,
+                                table, name);
+    }
+}
+
+void yk_rehearsal_compare_work(struct yk_rehearsal *rehearsal)
 {
     struct yk_control *control = rehearsal->rights->control;
     struct yk_impact_scope scope = yk_impact_scope_new(control, &rehearsal->after);
@@ -150,11 +113,14 @@ void yk_rehearsal_compare_presets(struct yk_rehearsal *rehearsal)
         }
     }
     json_object_foreach (presets, name, record) {
-        if (!yk_flag_of(rehearsal->edited, name) &&
-            yk_record(&rehearsal->after, "salvos", name) != NULL) {
-            add_work(rehearsal, "salvo", "salvos", name,
-                     findings[yk_integer_of(places, name)].loss);
+        struct finding finding = findings[yk_integer_of(places, name)];
+
+        if (finding.is_affected) {
+            list_record(rehearsal, &scope, "salvos", name, finding.loss);
         }
+    }
+    json_object_foreach (yk_records(control, YK_WALLS), name, record) {
+        list_record(rehearsal, &scope, YK_WALLS, name, loss_of(rehearsal, YK_WALLS, name));
     }
     free(findings);
     json_decref(places);

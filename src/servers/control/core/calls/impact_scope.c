@@ -4,6 +4,7 @@
 
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/preset_part.h"
+#include "control/core/model/preset_walk.h"
 #include "control/core/switching/tuning.h"
 
 static bool is_offered_alike(const struct yk_control *before, const struct yk_control *after,
@@ -37,12 +38,13 @@ static bool is_unchanged(struct yk_control *before, struct yk_control *after,
              is_offered_alike(before, after, was) && is_offered_alike(after, before, was)));
 }
 
-static void set_room(json_t *words, const char *room, bool is_listed)
-{
-    char word[sizeof YK_ROOM_PREFIX + YK_NAME_BYTES_MAX] = "";
+#define ROOM_WORD_SIZE (sizeof YK_ROOM_PREFIX + YK_NAME_BYTES_MAX)
+#define ROOM_WORD(room) room_word((char[ROOM_WORD_SIZE]){0}, room)
 
-    yk_append(word, sizeof word, "", YK_ROOM_PREFIX "%s", room);
-    json_object_set(words, word, json_boolean(is_listed));
+static const char *room_word(char out[ROOM_WORD_SIZE], const char *room)
+{
+    yk_append(out, ROOM_WORD_SIZE, "", YK_ROOM_PREFIX "%s", room);
+    return out;
 }
 
 /* Returns a new list of the screens that are not listed, and takes their rooms off the list. */
@@ -56,11 +58,24 @@ static struct yk_device **find_affected(struct yk_control *control, json_t *scre
         if ((*at)->role == YK_ROLE_CONSUMER && !yk_flag_of(screens, yk_device_id(*at))) {
             list[count++] = *at;
             if ((*at)->room != NULL) {
-                set_room(screens, (*at)->room, false);
+                json_object_del(screens, ROOM_WORD((*at)->room));
             }
         }
     }
     return list;
+}
+
+static bool is_in_presets(const struct yk_control *control, const char *word)
+{
+    const char *name = NULL;
+    json_t *preset = NULL;
+
+    json_object_foreach (yk_records(control, "salvos"), name, preset) {
+        if (yk_preset_has_word(preset, word)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void free_lists(struct yk_impact_scope *scope)
@@ -72,15 +87,21 @@ static void free_lists(struct yk_impact_scope *scope)
 
 struct yk_impact_scope yk_impact_scope_new(struct yk_control *before, struct yk_control *after)
 {
-    struct yk_impact_scope scope = {json_object(), json_object(),
-                                    yk_rights_of(before, YK_CONTROL_ROOT),
-                                    yk_rights_of(after, YK_CONTROL_ROOT)};
+    struct yk_impact_scope scope = {.screens = json_object(),
+                                    .sources = json_object(),
+                                    .before = yk_rights_of(before, YK_CONTROL_ROOT),
+                                    .after = yk_rights_of(after, YK_CONTROL_ROOT)};
     bool keeps_sources = true;
     const char *name = NULL;
     json_t *room = NULL;
 
     json_object_foreach (yk_records(before, "rooms"), name, room) {
-        set_room(scope.screens, name, yk_record(after, "rooms", name) != NULL);
+        json_object_set(scope.screens, ROOM_WORD(name),
+                        json_boolean(yk_record(after, "rooms", name) != NULL));
+    }
+    json_object_foreach (yk_records(after, "rooms"), name, room) {
+        scope.revives_room |=
+            yk_record(before, "rooms", name) == NULL && is_in_presets(before, ROOM_WORD(name));
     }
     for (struct yk_device **at = yk_devices_in_order(before); *at != NULL; at++) {
         bool is_screen = (*at)->role == YK_ROLE_CONSUMER,
@@ -124,14 +145,30 @@ static bool is_affected(const struct yk_impact_scope *scope, const json_t *line)
 json_t *yk_impact_scope_lines(const struct yk_impact_scope *scope, const json_t *preset)
 {
     json_t *all = yk_preset_run_lines(&scope->before, preset), *line = NULL;
-    json_t *affected = json_array();
+    json_t *words = json_object(), *affected = json_array();
     size_t i = 0;
 
     json_array_foreach (all, i, line) {
         if (is_affected(scope, line)) {
+            json_object_set(words, yk_text_of(line, "screen"), json_true());
+        }
+    }
+    json_array_foreach (all, i, line) { /* lines for the same screen can contradict each other */
+        if (yk_flag_of(words, yk_text_of(line, "screen"))) {
             json_array_append(affected, line);
         }
     }
+    json_decref(words);
     json_decref(all);
     return affected;
+}
+
+bool yk_impact_scope_has_room(const struct yk_impact_scope *scope, const json_t *rooms)
+{
+    for (size_t i = 0; i < json_array_size(rooms); i++) {
+        if (!yk_flag_of(scope->screens, ROOM_WORD(json_string_value(json_array_get(rooms, i))))) {
+            return true;
+        }
+    }
+    return scope->revives_room || scope->after.among == NULL;
 }

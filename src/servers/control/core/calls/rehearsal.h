@@ -6,8 +6,9 @@
 struct yk_rehearsal {
     struct yk_control after;        /* shares all that an edit only reads */
     const struct yk_rights *rights; /* of the caller, in the original */
-    json_t *removed;                /* {ID: true} of the devices that get no successor */
-    json_t *edited;                 /* {NAME: true} of the presets that the edits name */
+    json_t *removed;                /* {ID: its successor's ID, or null} */
+    json_t *successors;             /* {ID: true} */
+    json_t *edited;                 /* {TABLE: {NAME: true}} of the records that the edits name */
     bool changes_devices;           /* or their rooms and names, and so perhaps any preset */
     json_t *dependents;
     json_int_t hidden;
@@ -16,13 +17,16 @@ struct yk_rehearsal {
 /* Numbers of screens. */
 struct yk_loss {
     size_t lost, total;
-    size_t partly;    /* those of `lost` that still get something */
-    bool is_any;      /* also among the screens that the caller does not see */
-    bool needs_admin; /* a screen gets a setting that only an admin can make */
+    size_t partly;       /* those of `lost` that still get something */
+    bool is_any;         /* also among the screens that the caller does not see */
+    bool needs_admin;    /* a screen gets a setting that only an admin can make */
+    const char *pattern; /* that matches a lost screen, but not its successor; NULL: none */
 };
 
-/* Lists a dependent. `name` is NULL for what the account does not see. */
-void yk_rehearsal_add(struct yk_rehearsal *rehearsal, const char *type, const char *name,
-                      struct yk_loss loss);
-/* impact_presets.c: lists the schedules and presets that lose something. */
-void yk_rehearsal_compare_presets(struct yk_rehearsal *rehearsal);
+bool yk_rehearsal_names(const struct yk_rehearsal *rehearsal, const char *table, const char *name);
+/* Lists a dependent, and returns its item. `name` is NULL for what the caller does not see, and so
+ * is the item then. */
+json_t *yk_rehearsal_add(struct yk_rehearsal *rehearsal, const char *type, const char *name,
+                         struct yk_loss loss);
+/* impact_presets.c: lists the schedules, presets and walls that lose something. */
+void yk_rehearsal_compare_work(struct yk_rehearsal *rehearsal);

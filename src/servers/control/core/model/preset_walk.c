@@ -199,3 +199,16 @@ bool yk_preset_walk(const struct yk_rights *rights, const json_t *lines, yk_pres
     json_decref(walk.named);
     return is_complete;
 }
+
+bool yk_preset_has_word(const json_t *preset, const char *word)
+{
+    const json_t *line = NULL;
+    size_t i = 0;
+
+    json_array_foreach (json_object_get(preset, "lines"), i, line) {
+        if (yk_text_is(yk_text_of(line, "screen"), word)) {
+            return true;
+        }
+    }
+    return false;
+}

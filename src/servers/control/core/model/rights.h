@@ -17,8 +17,9 @@ struct yk_rights {
 
     /* How its words are looked up; see access/names.h. */
     bool has_stored_words; /* nobody has typed them, so an unknown one gets no suggestion */
-    struct yk_device *
-        *among; /* all that rooms and patterns can match, then NULL; NULL: any device */
+    /* Unless it is NULL, a room or pattern matches only these and one other screen, which stands
+     * for the rest. The list ends with NULL. */
+    struct yk_device **among;
 };
 
 struct yk_rights yk_rights_of(struct yk_control *control, const char *account);

@@ -30,8 +30,7 @@ static enum yk_power read_power(const struct yk_target **target, const struct yk
  * YK_POWER_UNSET}. With `power=auto`, a TV follows the source that it gets. */
 static json_t *powers_of(struct yk_control *control, const char *name)
 {
-    struct yk_targets targets =
-        yk_timetable_targets(control, yk_timetable_find(yk_scheduler_timetable(control), name));
+    struct yk_targets targets = yk_timetable_targets(control, yk_scheduler_entry(control, name));
     json_t *powers = json_object();
 
     for (const struct yk_target *at = targets.list, *end = at + targets.count; at < end;) {

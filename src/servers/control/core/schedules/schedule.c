@@ -296,6 +296,19 @@ struct yk_switch *yk_schedule_plan(struct yk_control *control, const struct yk_s
     return plan;
 }
 
+struct yk_preset_check yk_schedule_check(struct yk_control *control,
+                                         const struct yk_schedule *schedule)
+{
+    json_t *obstacle = yk_schedule_obstacle(control, schedule);
+
+    if (obstacle != NULL) {
+        json_decref(obstacle);
+        return (struct yk_preset_check){0};
+    }
+    return yk_preset_check(yk_rights_of(control, schedule->owner),
+                           yk_record(control, "salvos", schedule->salvo));
+}
+
 /* ---- in the API */
 
 json_t *yk_schedules_using(const struct yk_call *call)

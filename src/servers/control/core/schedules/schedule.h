@@ -19,6 +19,7 @@
 
 #include "control/core/access/call.h"
 #include "control/core/schedules/calendar.h"
+#include "control/core/switching/preset_check.h"
 
 #define YK_SCHEDULES "schedules"
 #define YK_SCHEDULE_RUNS "schedule_runs"
@@ -83,6 +84,9 @@ json_t *yk_schedule_obstacle(struct yk_control *control, const struct yk_schedul
 json_t *yk_schedule_caller(const struct yk_schedule *schedule);
 /* Returns the switch that a run would make now, to be freed; NULL: it cannot run. */
 struct yk_switch *yk_schedule_plan(struct yk_control *control, const struct yk_schedule *schedule);
+/* Checks its preset with its owner's rights. It has neither plan nor flaw if there is an obstacle. */
+struct yk_preset_check yk_schedule_check(struct yk_control *control,
+                                         const struct yk_schedule *schedule);
 
 /* Returns a new list of the schedules that depend on the call's preset or account; NULL: none. */
 json_t *yk_schedules_using(const struct yk_call *call);

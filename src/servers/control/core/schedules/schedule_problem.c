@@ -2,37 +2,8 @@
 
 #include "control/core/schedules/lost_screens.h"
 #include "control/core/schedules/scheduler_state.h"
-#include "control/core/switching/preset_check.h"
 
 #define NOTE_NAMES_MAX 4
-
-const char *yk_schedule_flaw(struct yk_control *control, const struct yk_schedule *schedule)
-{
-    json_t *obstacle = yk_schedule_obstacle(control, schedule);
-
-    if (obstacle != NULL) {
-        json_decref(obstacle);
-        return NULL;
-    }
-
-    struct yk_scheduler *scheduler = control->scheduler;
-    json_t *record = yk_record(control, "salvos", schedule->salvo); /* an edit replaces it */
-
-    if (scheduler->flaws_devices != yk_scheduler_timetable(control)->devices) {
-        scheduler->flaws_devices = scheduler->timetable.devices;
-        json_object_clear(scheduler->flaws);
-    }
-
-    json_t *known = yk_object_in(yk_object_in(scheduler->flaws, schedule->owner), schedule->salvo);
-    json_int_t rights = yk_timetable_checksum_owner(control, schedule->owner);
-
-    if (json_object_get(known, "record") != record || yk_integer_of(known, "rights") != rights) {
-        json_object_update_new(
-            known, json_pack("{s:O, s:I, s:o?}", "record", record, "rights", rights, "text",
-                             yk_preset_check(control, schedule->salvo, schedule->owner, NULL)));
-    }
-    return yk_text_of(known, "text");
-}
 
 /* Only an account with all rooms gets an example. */
 static json_t *describe_loss(const struct yk_rights *rights, const struct yk_schedule *schedule)
@@ -58,7 +29,8 @@ static json_t *describe_loss(const struct yk_rights *rights, const struct yk_sch
 /* The flaw can name anything in the owner's rooms. */
 static json_t *describe_flaw(const struct yk_rights *rights, const struct yk_schedule *schedule)
 {
-    const char *flaw = yk_schedule_flaw(rights->control, schedule);
+    const char *flaw = yk_timetable_recent_flaw(
+        rights->control, yk_scheduler_entry(rights->control, schedule->name));
 
     if (flaw == NULL) {
         return NULL;

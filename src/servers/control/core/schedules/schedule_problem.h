@@ -3,10 +3,8 @@
 
 #include "control/core/schedules/schedule.h"
 
-/* What its preset can no longer do (preset_check.h), valid until the next step. NULL: nothing,
- * or the schedule has an obstacle. */
-const char *yk_schedule_flaw(struct yk_control *control, const struct yk_schedule *schedule);
-/* Returns a new string for this account; NULL if there is no problem, or no further run. */
+/* Returns a new string for this account; NULL if there is no problem, or no further run. On a large
+ * site, a flaw of its preset can lag behind an edit for some seconds. */
 json_t *yk_schedule_problem(const struct yk_rights *rights, const struct yk_schedule *schedule);
 /* Returns a new sentence about the schedules that have a problem and that the account may edit;
  * NULL: there are none. */

@@ -153,7 +153,9 @@ static struct outcome assess(struct yk_control *control, const struct yk_schedul
     run.is_refused = json_object_size(tally.refused) > 0;
     /* A flaw has no refused screen if, for example, a room is empty. */
     run.is_incomplete =
-        run.has_run && (run.is_refused || yk_schedule_flaw(control, schedule) != NULL);
+        run.has_run &&
+        (run.is_refused ||
+         yk_timetable_flaw(control, yk_scheduler_entry(control, schedule->name)) != NULL);
     run.result = run.has_run && (run.lacks_channel || run.follows_partial || run.is_incomplete)
                      ? YK_RUN_PARTIAL
                      : tally.result;
@@ -265,6 +267,8 @@ void yk_report_problems(struct yk_control *control)
     struct yk_rights rights = yk_rights_of(control, YK_CONTROL_ROOT);
     json_t *note = yk_schedules_note(&rights);
 
-    yk_control_note(control, YK_SCHEDULES, note != NULL ? json_string_value(note) : "");
+    if (!control->scheduler->timetable.has_backlog) {
+        yk_control_note(control, YK_SCHEDULES, note != NULL ? json_string_value(note) : "");
+    }
     json_decref(note);
 }

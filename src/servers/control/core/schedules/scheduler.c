@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "control/core/model/wall_record.h"
 #include "control/core/schedules/deferral_channels.h"
 #include "control/core/schedules/history.h"
 #include "control/core/schedules/run_channels.h"
@@ -24,7 +25,6 @@ struct yk_scheduler *yk_scheduler_new(void)
 
     scheduler->zone = (struct yk_zone){.name = "UTC", .count = 1};
     scheduler->heard_since = YK_TIME_NEVER;
-    scheduler->flaws = json_object();
     return scheduler;
 }
 
@@ -32,7 +32,6 @@ void yk_scheduler_free(struct yk_scheduler *scheduler)
 {
     yk_agenda_clear(&scheduler->agenda);
     yk_timetable_clear(&scheduler->timetable);
-    json_decref(scheduler->flaws);
     free(scheduler);
 }
 
@@ -50,16 +49,16 @@ void yk_scheduler_wake(struct yk_control *control)
 
 void yk_scheduler_edited(struct yk_control *control, const char *table)
 {
-    static const char *const inputs[] = {YK_SCHEDULES, YK_DEFERRALS, "salvos", "devices", "locks"};
+    static const char *const inputs[] = {YK_SCHEDULES, YK_DEFERRALS, YK_WALLS, "salvos",  "devices",
+                                         "locks",      "accounts",   "rooms",  "settings"};
 
     for (size_t i = 0; i < sizeof inputs / sizeof *inputs; i++) {
         if (yk_text_is(table, inputs[i])) {
-            yk_scheduler_wake(control);
+            review_now(control);
         }
     }
-    if (yk_text_is(table, "accounts") || yk_text_is(table, "rooms") ||
-        yk_text_is(table, "settings")) {
-        review_now(control); /* the timetable notices whether a plan can have changed */
+    if (yk_text_is(table, YK_SCHEDULES)) {
+        control->scheduler->timetable.is_filled = false;
     }
     if (yk_text_is(table, YK_DEFERRALS)) { /* somebody waits for the button to change */
         yk_record_show(control, YK_UPCOMING, YK_UPCOMING_RECORD);
@@ -82,7 +81,7 @@ void yk_scheduler_loaded(struct yk_control *control)
 
 static struct yk_targets targets_of(struct yk_control *control, const char *name)
 {
-    return yk_timetable_targets(control, yk_timetable_find(yk_scheduler_timetable(control), name));
+    return yk_timetable_targets(control, yk_scheduler_entry(control, name));
 }
 
 /* Whether the run was delayed or skipped on all its screens, so that nothing was due on time. */
@@ -362,6 +361,21 @@ void yk_scheduler_advance(struct yk_control *control)
         scheduler->review_at = control->now + PAUSE;
     }
     yk_control_wake_at(control, scheduler->review_at);
+}
+
+void yk_scheduler_tick(struct yk_control *control)
+{
+    struct yk_timetable *timetable = &control->scheduler->timetable;
+
+    if (timetable->has_backlog && !yk_control_is_due(control, timetable->resume_at)) {
+        return;
+    }
+    timetable->planned = 0;
+    if (timetable->has_backlog) {
+        timetable->has_backlog = false;
+        yk_report_problems(control);
+        control->revision++;
+    }
 }
 
 /* Takes the answer to our run out of the effects. Returns NULL when it has not come. */

@@ -17,6 +17,9 @@ void yk_scheduler_loaded(struct yk_control *control);
 void yk_scheduler_wake(struct yk_control *control);
 /* To be called when a call has changed records of this table. */
 void yk_scheduler_edited(struct yk_control *control, const char *table);
+/* Begins a new slice of planning, in which more of the outdated problems are found. To be called at
+ * each tick. */
+void yk_scheduler_tick(struct yk_control *control);
 /* Starts what is due, one run in a step at most. To be called in each step, before yk_saving_advance. */
 void yk_scheduler_advance(struct yk_control *control);
 /* Records the result of a run. To be called after yk_saving_advance. */

@@ -12,8 +12,6 @@ struct yk_scheduler {
     struct yk_timeline timeline;
     struct yk_timetable timetable;
     struct yk_agenda agenda;
-    json_t *flaws;            /* {OWNER: {PRESET: {record, rights, text}}}: see yk_schedule_flaw */
-    json_int_t flaws_devices; /* the timetable's `devices` for which that is valid */
     yk_time channels_at; /* the earliest time for the next review of held and missed channels */
     yk_time review_at;
     yk_time heard_since; /* some node, without a break; YK_TIME_NEVER: none is heard */
@@ -27,6 +25,12 @@ const struct yk_zone *yk_scheduler_zone(const struct yk_control *control);
 static inline struct yk_timetable *yk_scheduler_timetable(struct yk_control *control)
 {
     return yk_timetable_update(&control->scheduler->timetable, control);
+}
+/* The same holds for this. `name` must be the key of a schedule. */
+static inline struct yk_timetable_entry *yk_scheduler_entry(struct yk_control *control,
+                                                            const char *name)
+{
+    return yk_timetable_find(yk_scheduler_timetable(control), name);
 }
 /* Why nothing that is due can run now; NULL: it can. */
 const char *yk_scheduler_delay(struct yk_control *control);

@@ -4,17 +4,32 @@
 
 #include "base/natural.h"
 #include "control/core/model/box_nodes.h"
+#include "control/core/model/wall_record.h"
 #include "control/core/schedules/schedule.h"
+#include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/tuning.h"
 
-void yk_timetable_clear(struct yk_timetable *timetable)
+#define SLICE_TARGETS 5000 /* about a fifth of the work of one GET /state with 900 screens */
+#define SLICE_INTERVAL (100 * YK_MS)
+
+static void free_entries(const struct yk_timetable *timetable)
 {
     for (size_t i = 0; i < timetable->count; i++) {
-        free(timetable->entries[i].targets.list);
-        free(timetable->entries[i].conflicts);
+        const struct yk_timetable_entry *entry = &timetable->entries[i];
+
+        free(entry->plan.targets.list);
+        json_decref(entry->plan.flaw);
+        json_decref(entry->plan.schedule);
+        json_decref(entry->plan.preset);
+        free(entry->conflicts);
     }
     free(timetable->entries);
     json_decref(timetable->ranks);
+}
+
+void yk_timetable_clear(struct yk_timetable *timetable)
+{
+    free_entries(timetable);
     *timetable = (struct yk_timetable){0};
 }
 
@@ -33,34 +48,19 @@ static json_int_t add_list(json_int_t sum, const json_t *texts)
     return add_text(sum, texts != NULL ? "end" : NULL);
 }
 
-json_int_t yk_timetable_checksum_owner(struct yk_control *control, const char *owner)
-{
-    struct yk_rights rights = yk_rights_of(control, owner);
-
-    return add_list(add_text(0, yk_rank_name(rights.rank)), rights.rooms);
-}
-
-static json_int_t checksum_owners(struct yk_control *control)
+/* Of all that decides which screens a preset means, and what they can get. */
+static json_int_t checksum_site(struct yk_control *control)
 {
     json_int_t sum = 0;
     const char *name = NULL;
     json_t *record = NULL;
 
-    json_object_foreach (yk_records(control, YK_SCHEDULES), name, record) {
-        sum = add_text(
-            sum, YK_KEY_OF(yk_timetable_checksum_owner(control, yk_text_of(record, "owner"))));
+    json_object_foreach (yk_records(control, "rooms"), name, record) {
+        sum = add_list(add_text(sum, name), json_object_get(record, "sources"));
     }
-    return sum;
-}
-
-static json_int_t checksum_devices(struct yk_control *control)
-{
-    json_int_t sum = 0;
-    const char *name = NULL;
-    json_t *room = NULL;
-
-    json_object_foreach (yk_records(control, "rooms"), name, room) {
-        sum = add_list(add_text(sum, name), json_object_get(room, "sources"));
+    json_object_foreach (yk_records(control, YK_WALLS), name, record) {
+        sum = add_list(add_text(sum, name), json_object_get(record, "screens"));
+        sum = add_text(sum, YK_KEY_OF(yk_integer_of(record, "rows")));
     }
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
         const struct yk_device *device = *at;
@@ -77,6 +77,9 @@ static json_int_t checksum_devices(struct yk_control *control)
         sum = add_text(add_text(sum, yk_device_name(device)), yk_device_alias(device));
         sum = add_text(add_text(sum, device->room), yk_device_link(device));
         sum = add_text(sum, device->traits.system.text);
+        if (device->role == YK_ROLE_CONSUMER) {
+            sum = add_text(sum, yk_wall_misfit(control, device));
+        }
     }
     return sum;
 }
@@ -89,41 +92,79 @@ static int compare_entries(const void *a, const void *b)
     return yk_natural_compare(left->name, right->name);
 }
 
-static void fill(struct yk_timetable *timetable, json_t *records)
+/* Each schedule keeps its plan. */
+static void refill(struct yk_timetable *timetable, json_t *records)
 {
+    const struct yk_timetable old = *timetable;
     const char *name = NULL;
     json_t *record = NULL;
 
     timetable->entries = yk_allocate((json_object_size(records) + 1) * sizeof *timetable->entries);
+    timetable->count = 0;
     json_object_foreach (records, name, record) {
-        timetable->entries[timetable->count++] =
-            (struct yk_timetable_entry){.name = name,
-                                        .serial = yk_integer_of(record, "serial"),
-                                        .is_enabled = yk_flag_of(record, "enabled"),
-                                        .timing = yk_timing_read(record)};
+        struct yk_timetable_entry *entry = &timetable->entries[timetable->count++];
+        struct yk_timetable_entry *former = yk_timetable_find(&old, name);
+
+        *entry = (struct yk_timetable_entry){.name = name,
+                                             .serial = yk_integer_of(record, "serial"),
+                                             .is_enabled = yk_flag_of(record, "enabled"),
+                                             .timing = yk_timing_read(record)};
+        if (former != NULL) {
+            entry->plan = former->plan;
+            former->plan = (struct yk_timetable_plan){0};
+        }
     }
+    free_entries(&old);
     qsort(timetable->entries, timetable->count, sizeof *timetable->entries, compare_entries);
     timetable->ranks = json_object();
     for (size_t i = 0; i < timetable->count; i++) {
         json_object_set_new(timetable->ranks, timetable->entries[i].name,
                             json_integer((json_int_t)i));
     }
+    timetable->is_filled = true;
+}
+
+/* Returns true if the plan was outdated. */
+static bool drop_if_outdated(struct yk_control *control, struct yk_timetable_entry *entry,
+                             json_int_t site)
+{
+    struct yk_timetable_plan *plan = &entry->plan;
+    json_t *schedule = yk_record(control, YK_SCHEDULES, entry->name);
+    json_t *preset = yk_record(control, "salvos", yk_text_of(schedule, "salvo"));
+    struct yk_rights owner = yk_rights_of(control, yk_text_of(schedule, "owner"));
+    json_int_t checksum = add_list(add_text(site, yk_rank_name(owner.rank)), owner.rooms);
+
+    if (plan->schedule == schedule && plan->preset == preset && plan->checksum == checksum) {
+        return false;
+    }
+    free(plan->targets.list);
+    json_decref(plan->schedule);
+    json_decref(plan->preset);
+    *plan = (struct yk_timetable_plan){.flaw = plan->flaw,
+                                       .schedule = json_incref(schedule),
+                                       .preset = json_incref(preset),
+                                       .checksum = checksum};
+    return true;
 }
 
 struct yk_timetable *yk_timetable_update(struct yk_timetable *timetable, struct yk_control *control)
 {
-    if (timetable->ranks != NULL && timetable->revision == control->revision) {
+    if (timetable->is_filled && timetable->revision == control->revision) {
         return timetable;
     }
 
-    json_int_t devices = checksum_devices(control), owners = checksum_owners(control);
+    json_int_t site = checksum_site(control);
+    bool has_changed = false;
 
-    if (timetable->ranks == NULL || timetable->devices != devices || timetable->owners != owners) {
-        yk_timetable_clear(timetable);
-        fill(timetable, yk_records(control, YK_SCHEDULES));
+    if (!timetable->is_filled) {
+        refill(timetable, yk_records(control, YK_SCHEDULES));
     }
-    timetable->devices = devices;
-    timetable->owners = owners;
+    for (size_t i = 0; i < timetable->count; i++) {
+        has_changed |= drop_if_outdated(control, &timetable->entries[i], site);
+    }
+    for (size_t i = 0; has_changed && i < timetable->count; i++) {
+        timetable->entries[i].conflicts_until = 0;
+    }
     timetable->revision = control->revision;
     return timetable;
 }
@@ -188,17 +229,18 @@ static void add_targets(struct yk_targets *targets, const struct yk_switch_line 
     }
 }
 
-struct yk_targets yk_timetable_targets(struct yk_control *control, struct yk_timetable_entry *entry)
+static const struct yk_timetable_plan *plan_of(struct yk_control *control,
+                                               struct yk_timetable_entry *entry)
 {
-    struct yk_targets *targets = &entry->targets;
+    struct yk_targets *targets = &entry->plan.targets;
 
     if (targets->list != NULL) {
-        return *targets;
+        return &entry->plan;
     }
 
     struct yk_schedule schedule = yk_schedule_read(control, entry->name);
-    struct yk_switch *plan = yk_schedule_plan(control, &schedule);
-    const struct yk_switch_line *lines = plan != NULL ? plan->lines : NULL;
+    struct yk_preset_check check = yk_schedule_check(control, &schedule);
+    const struct yk_switch_line *lines = check.plan != NULL ? check.plan->lines : NULL;
     size_t capacity = 1;
 
     for (const struct yk_switch_line *line = lines; line != NULL; line = line->next) {
@@ -209,10 +251,36 @@ struct yk_targets yk_timetable_targets(struct yk_control *control, struct yk_tim
         add_targets(targets, line);
     }
     qsort(targets->list, targets->count, sizeof *targets->list, yk_target_compare);
-    if (plan != NULL) {
-        yk_switch_free(plan);
+    control->scheduler->timetable.planned += targets->count;
+    json_decref(entry->plan.flaw);
+    entry->plan.flaw = json_incref(check.flaw);
+    yk_preset_check_free(check);
+    return &entry->plan;
+}
+
+struct yk_targets yk_timetable_targets(struct yk_control *control, struct yk_timetable_entry *entry)
+{
+    return plan_of(control, entry)->targets;
+}
+
+const char *yk_timetable_flaw(struct yk_control *control, struct yk_timetable_entry *entry)
+{
+    return json_string_value(plan_of(control, entry)->flaw);
+}
+
+const char *yk_timetable_recent_flaw(struct yk_control *control, struct yk_timetable_entry *entry)
+{
+    struct yk_timetable *timetable = &control->scheduler->timetable;
+
+    if (entry->plan.targets.list != NULL || timetable->planned < SLICE_TARGETS) {
+        return yk_timetable_flaw(control, entry);
     }
-    return *targets;
+    if (!timetable->has_backlog) {
+        timetable->has_backlog = true;
+        timetable->resume_at = control->now + SLICE_INTERVAL;
+        yk_control_wake_at(control, timetable->resume_at);
+    }
+    return json_string_value(entry->plan.flaw);
 }
 
 void yk_targets_keep_whole_walls(struct yk_targets targets, json_t *screens)

@@ -1,7 +1,7 @@
 /* timetable.h - the schedules in the order of their names, with what each of them sets.
  *
- * It is a cache, filled on demand. It notices by itself when devices, rooms or the owners' rights
- * have changed, and must be cleared when another record or the clock does. */
+ * It is a cache, filled on demand. It notices by itself when a plan is outdated. It must be
+ * refilled when a schedule is edited, and cleared when the clock or the time zone changes. */
 #pragma once
 
 #include "control/core/schedules/calendar.h"
@@ -25,12 +25,20 @@ struct yk_targets {
     size_t count;
 };
 
+/* What a schedule would do, and all that this depends on. An edit replaces a record. */
+struct yk_timetable_plan {
+    struct yk_targets targets;
+    json_t *flaw; /* outlasts outdated targets; see yk_timetable_recent_flaw */
+    json_t *schedule, *preset;
+    json_int_t checksum; /* of the site and of the owner's rights */
+};
+
 struct yk_timetable_entry {
     const char *name;
     json_int_t serial;
     bool is_enabled;
     struct yk_calendar_timing timing;
-    struct yk_targets targets; /* see yk_timetable_targets */
+    struct yk_timetable_plan plan;
 
     /* See conflicts.h. */
     struct yk_conflict *conflicts;
@@ -42,18 +50,20 @@ struct yk_timetable_entry {
 struct yk_timetable {
     struct yk_timetable_entry *entries;
     size_t count;
-    json_t *ranks;      /* {NAME: index in `entries`} */
-    json_int_t devices; /* a checksum of all that decides which screens a preset means */
-    json_int_t owners;  /* one of their rights */
-    uint64_t revision;  /* of the core, when those were computed */
+    json_t *ranks;     /* {NAME: index in `entries`} */
+    bool is_filled;    /* with the schedules as they are now */
+    uint64_t revision; /* of the core, when the plans were last compared with the site */
+
+    /* See yk_scheduler_tick. */
+    size_t planned;    /* targets, in this slice */
+    bool has_backlog;  /* the slice is used up, and an outdated flaw was given out */
+    yk_time resume_at; /* with a backlog: when the next slice begins */
 };
 
 void yk_timetable_clear(struct yk_timetable *timetable);
 /* Brings the timetable up to date, and returns it. */
 struct yk_timetable *yk_timetable_update(struct yk_timetable *timetable,
                                          struct yk_control *control);
-/* A checksum of the rights with which this account's schedules run. */
-json_int_t yk_timetable_checksum_owner(struct yk_control *control, const char *owner);
 /* NULL: there is no such schedule. */
 struct yk_timetable_entry *yk_timetable_find(const struct yk_timetable *timetable,
                                              const char *name);
@@ -61,6 +71,10 @@ struct yk_timetable_entry *yk_timetable_find(const struct yk_timetable *timetabl
 /* A schedule that cannot run has none. */
 struct yk_targets yk_timetable_targets(struct yk_control *control,
                                        struct yk_timetable_entry *entry);
+/* What its preset cannot do, as in yk_schedule_check. It is valid until the next step. */
+const char *yk_timetable_flaw(struct yk_control *control, struct yk_timetable_entry *entry);
+/* The same, but the last known flaw if the present slice is used up. */
+const char *yk_timetable_recent_flaw(struct yk_control *control, struct yk_timetable_entry *entry);
 /* Orders by screen, then by member. */
 int yk_target_compare(const void *a, const void *b);
 /* Removes from `screens`, an object, those of each video wall that also has other screens. */

@@ -287,7 +287,7 @@ json_t *yk_upcoming_view(const struct yk_rights *rights)
 json_t *yk_upcoming_deferred(const struct yk_rights *rights, const char *name)
 {
     struct yk_control *control = rights->control;
-    struct yk_timetable_entry *entry = yk_timetable_find(yk_scheduler_timetable(control), name);
+    struct yk_timetable_entry *entry = yk_scheduler_entry(control, name);
     json_t *runs = json_array();
 
     if (yk_deferrals_of(control, entry->serial) != NULL) {

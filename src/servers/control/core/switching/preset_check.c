@@ -6,8 +6,6 @@
 #include "control/core/switching/switching.h"
 #include "control/core/switching/tuning.h"
 
-#define SOURCE_BIT ((json_int_t)1 << YK_SETTING_END)
-
 static bool is_gone(const struct yk_control *control, const char *id)
 {
     return id != NULL && id[0] != 0 &&
@@ -17,15 +15,23 @@ static bool is_gone(const struct yk_control *control, const char *id)
 /* True if the cause can end by itself, or if it is another line's. */
 static bool is_passing(const struct yk_switch_line *line)
 {
-    return json_object_get(line->more, "blocked_by") != NULL ||
+    return line->goes_back || json_object_get(line->more, "blocked_by") != NULL ||
            yk_text_is(line->reason, yk_error_name(YK_ERROR_IN_USE)) ||
-           yk_text_is(line->reason, yk_error_name(YK_ERROR_NO_PREVIOUS)) ||
            yk_text_is(line->reason, yk_error_name(YK_ERROR_OTHER_NETWORK));
 }
 
-/* `word` is the line's screen, room or pattern. Returns a new string, or NULL. */
-static json_t *find_flaw(const struct yk_switch_line *line, const char *word)
+/* The line's screen, room or pattern. */
+static const char *word_of(const struct yk_switch_line *line)
 {
+    const char *unknown = yk_text_of(line->more, "screen");
+
+    return unknown != NULL ? unknown : line->screen.text;
+}
+
+/* Returns a new string, or NULL. */
+static json_t *find_flaw(const struct yk_switch_line *line)
+{
+    const char *word = word_of(line);
     const struct yk_control *control = line->of->control;
     const struct yk_device *screen = yk_device_find(control, word);
     const char *source = line->set == NULL ? (line->goes_back ? NULL : line->wanted.source.text)
@@ -66,43 +72,62 @@ static json_t *check_part(const struct yk_rights *rights, const json_t *preset)
                : NULL;
 }
 
-json_t *yk_lines_check(struct yk_rights rights, const json_t *lines, json_t *work)
+struct yk_preset_check yk_lines_check(struct yk_rights rights, const json_t *lines)
 {
     json_t *who = json_pack("{s:s?, s:s}", "account", rights.account, "surface", "schedule");
-    struct yk_switch *plan = yk_plan_own(rights, who, lines, true);
-    json_t *first = NULL;
+    struct yk_preset_check check = {.plan = yk_plan_own(rights, who, lines, YK_PLAN_ANY_TIME)};
 
     json_decref(who);
-    if (plan == NULL) {
-        return json_string("it gives a screen two different sources or settings");
+    if (check.plan == NULL) {
+        check.flaw = json_string(json_array_size(lines) == 0
+                                     ? "it has no screens"
+                                     : "it gives a screen two different sources or settings");
+        return check;
     }
-    for (const struct yk_switch_line *line = plan->lines; line != NULL; line = line->next) {
-        const char *unknown = yk_text_of(line->more, "screen");
-        const char *word = unknown != NULL ? unknown : line->screen.text;
-        json_t *flaw = find_flaw(line, word);
-        bool works = flaw == NULL && line->result != YK_RESULT_SKIPPED &&
-                     json_object_get(line->more, "blocked_by") == NULL;
-        json_int_t bits = line->set != NULL ? line->set->keys : SOURCE_BIT;
-
-        if (work != NULL) {
-            json_object_set_new(work, word,
-                                json_integer(yk_integer_of(work, word) | (works ? bits : 0)));
-        }
-        first = first != NULL ? first : json_incref(flaw);
-        json_decref(flaw);
+    for (const struct yk_switch_line *line = check.plan->lines; line != NULL && check.flaw == NULL;
+         line = line->next) {
+        check.flaw = find_flaw(line);
     }
-    yk_switch_free(plan);
-    return first;
+    return check;
 }
 
-json_t *yk_preset_check(struct yk_control *control, const char *name, const char *account,
-                        json_t *work)
+struct yk_preset_check yk_preset_check(struct yk_rights rights, const json_t *preset)
 {
-    struct yk_rights rights = yk_rights_of(control, account);
-    const json_t *preset = yk_record(control, "salvos", name);
     json_t *lines = yk_preset_run_lines(&rights, preset);
-    json_t *flaw = yk_lines_check(rights, lines, work);
+    struct yk_preset_check check = yk_lines_check(rights, lines);
 
     json_decref(lines);
-    return flaw != NULL ? flaw : check_part(&rights, preset);
+    if (check.flaw == NULL) {
+        check.flaw = check_part(&rights, preset);
+    }
+    return check;
+}
+
+void yk_preset_check_free(struct yk_preset_check check)
+{
+    if (check.plan != NULL) {
+        yk_switch_free(check.plan);
+    }
+    json_decref(check.flaw);
+}
+
+json_t *yk_preset_check_screens(struct yk_preset_check check)
+{
+    if (check.plan == NULL) {
+        return NULL;
+    }
+
+    json_t *work = json_object();
+
+    for (const struct yk_switch_line *line = check.plan->lines; line != NULL; line = line->next) {
+        json_t *flaw = check.flaw != NULL ? find_flaw(line) : NULL;
+        bool works = flaw == NULL && line->result != YK_RESULT_SKIPPED &&
+                     (line->goes_back || json_object_get(line->more, "blocked_by") == NULL);
+        json_int_t bits = line->set != NULL ? line->set->keys : YK_CHECK_SOURCE;
+
+        json_object_set_new(work, word_of(line),
+                            json_integer(yk_integer_of(work, word_of(line)) | (works ? bits : 0)));
+        json_decref(flaw);
+    }
+    return work;
 }

@@ -41,7 +41,7 @@ struct yk_switch *yk_preset_plan(struct yk_control *control, const char *preset,
 {
     json_t *lines = lines_of(control, preset, who);
     struct yk_switch *plan =
-        yk_plan_own(yk_rights_of(control, yk_text_of(who, "account")), who, lines, false);
+        yk_plan_own(yk_rights_of(control, yk_text_of(who, "account")), who, lines, YK_PLAN_NOW);
 
     json_decref(lines);
     return plan;

@@ -76,11 +76,12 @@ struct yk_switch {
     uint64_t ticket;     /* of its call; 0: nobody waits */
     bool is_dry, is_undoable, is_answered;
     bool is_preset, passes_locks;
-    bool is_part;      /* of a preset: its answer leaves out the followers in other rooms */
-    bool is_revised;   /* see yk_switch_revised */
-    bool is_continued; /* a later step of the same slider has taken over its row */
-    bool is_implied;   /* by another log entry, so it has none */
-    json_t *spared;    /* {SCREEN: true} of those that it must not change; may be NULL */
+    bool ignores_tiles; /* that screens show now: its walls must be whole by themselves */
+    bool is_part;       /* of a preset: its answer leaves out the followers in other rooms */
+    bool is_revised;    /* see yk_switch_revised */
+    bool is_continued;  /* a later step of the same slider has taken over its row */
+    bool is_implied;    /* by another log entry, so it has none */
+    json_t *spared;     /* {SCREEN: true} of those that it must not change; may be NULL */
     json_t *
         left_out; /* {SCREEN: true}: a preset gives them a source, but at another time; may be NULL */
     json_int_t as_of_ms; /* the Unix time for the stamps of its settings; 0: now */

@@ -130,7 +130,10 @@ bool yk_check_lines(struct yk_call *call, const json_t *lines)
             return false;
         }
     }
-    return i > 0 || yk_call_refuse(call, YK_ERROR_SYNTAX, "at least one screen is required");
+    return i > 0 || yk_call_refuse(call, YK_ERROR_SYNTAX, "%s",
+                                   call->rights.has_stored_words
+                                       ? "the preset has no screens; edit or delete it"
+                                       : "at least one screen is required");
 }
 
 struct yk_switch_line *yk_switch_add_unknown(struct yk_switch *request,
@@ -429,7 +432,7 @@ json_t *yk_run_own(struct yk_control *control, json_t *who, json_int_t panel, ui
 }
 
 struct yk_switch *yk_plan_own(struct yk_rights rights, json_t *who, const json_t *lines,
-                              bool passes_locks)
+                              enum yk_plan_time time)
 {
     struct yk_control *control = rights.control;
     json_int_t last_request = control->last_request;
@@ -443,7 +446,7 @@ struct yk_switch *yk_plan_own(struct yk_rights rights, json_t *who, const json_t
     control->last_request = last_request; /* a plan is no request */
     call.rights.has_stored_words = true;
     making.request->is_preset = true;
-    making.request->passes_locks = passes_locks;
+    making.request->passes_locks = making.request->ignores_tiles = time == YK_PLAN_ANY_TIME;
     if (yk_check_lines(&call, lines) && add_lines(&making, lines)) {
         yk_admit_walls(making.request, YK_WALL_STORED);
         return making.request;

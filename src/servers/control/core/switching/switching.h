@@ -26,9 +26,13 @@ struct yk_run {
 json_t *yk_run_own(struct yk_control *control, json_t *who, json_int_t panel, uint64_t ticket,
                    const struct yk_run *run);
 
-/* Returns the switch that a preset's lines would make now, to be freed; NULL: none. */
+enum yk_plan_time {
+    YK_PLAN_NOW,
+    YK_PLAN_ANY_TIME /* whatever is locked, and whatever tiles the screens show */
+};
+/* Returns the switch that a preset's lines would make, to be freed; NULL: none. */
 struct yk_switch *yk_plan_own(struct yk_rights rights, json_t *who, const json_t *lines,
-                              bool passes_locks);
+                              enum yk_plan_time time);
 
 /* Refuses the call if no frame could be sent now. */
 bool yk_check_network(struct yk_call *call);

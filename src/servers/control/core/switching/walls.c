@@ -289,7 +289,8 @@ static bool is_obstacle(struct yk_switch_line *line, enum yk_wall_rule rule)
                          json_string("offline, and a video wall needs all of its screens"));
     }
     return line->result != YK_RESULT_OPEN &&
-           (screen == NULL || !yk_position_is_same(yk_route_goal(control, screen), &line->wanted));
+           (screen == NULL || line->of->ignores_tiles ||
+            !yk_position_is_same(yk_route_goal(control, screen), &line->wanted));
 }
 
 static void hold_back(struct yk_switch_line *line, const struct member *obstacle)
@@ -325,7 +326,7 @@ static void admit_group(struct yk_switch *request, const struct group *group,
                         enum yk_wall_rule rule)
 {
     json_t *gap = rule != YK_WALL_RESTORED ? describe_gap(group) : NULL;
-    bool is_complete = gap == NULL || completes_walls(request, group);
+    bool is_complete = gap == NULL || (!request->ignores_tiles && completes_walls(request, group));
 
     for (size_t i = 0; !is_complete && i < group->count; i++) {
         if (group->members[i]->line->result == YK_RESULT_OPEN) {
