@@ -41,7 +41,8 @@ static bool make_origin(struct yk_id *origin, struct yk_refusal *why)
 bool yk_transmitter_init(struct yk_transmitter *transmitter, struct yk_context *context,
                          struct yk_refusal *why)
 {
-    *transmitter = (struct yk_transmitter){.context = context, .seq = (uint64_t)yk_wall_now()};
+    *transmitter = (struct yk_transmitter){
+        .context = context, .seq = (uint64_t)yk_wall_now(), .asks_left = ASK_TIMES};
     return make_origin(&context->observer->site.self, why);
 }
 
@@ -80,27 +81,28 @@ void yk_transmitter_send_request(struct yk_transmitter *transmitter, const struc
     yk_transmitter_send(transmitter, &frame);
 }
 
-static void ask_node(struct yk_transmitter *transmitter, const char *word)
-{
-    struct yk_id id;
-
-    if (yk_id_parse(&id, yk_slice_of(word)) &&
-        !yk_peers_is_live(&transmitter->context->observer->site.peers, &id)) {
-        yk_transmitter_send_request(transmitter, &id);
-    }
-}
-
 yk_time yk_transmitter_ask(struct yk_transmitter *transmitter, const char *const *words,
                            size_t count, yk_time until)
 {
-    if (transmitter->context->is_complete || transmitter->asked == ASK_TIMES) {
+    const struct yk_context *context = transmitter->context;
+    bool has_asked = false;
+    struct yk_id id;
+
+    if (context->is_complete || transmitter->asks_left == 0) {
         return until;
     }
     if (yk_now() >= transmitter->ask_at) {
         for (size_t i = 0; i < count; i++) {
-            ask_node(transmitter, words[i]);
+            if (yk_id_parse(&id, yk_slice_of(words[i])) &&
+                !yk_peers_is_live(&context->observer->site.peers, &id)) {
+                yk_transmitter_send_request(transmitter, &id);
+                has_asked = true;
+            }
         }
-        transmitter->asked++;
+        if (!has_asked) {
+            return until;
+        }
+        transmitter->asks_left--;
         transmitter->ask_at = yk_now() + YK_ASK_APART;
     }
     return yk_earlier(transmitter->ask_at, until);

@@ -8,8 +8,8 @@ struct yk_transmitter {
     struct yk_context *context;
     uint64_t seq;   /* the last sequence number used */
     int error;      /* errno of the last send; 0: it succeeded */
-    unsigned asked; /* how often yk_transmitter_ask has sent its events */
-    yk_time ask_at; /* when it may send them again */
+    unsigned asks_left; /* how often yk_transmitter_ask may still send; a tool may raise it */
+    yk_time ask_at; /* when it may send again */
 };
 
 /* Makes an unpredictable id "PREFIX-HEX". Returns false and fills `why` on an error. */
@@ -28,7 +28,7 @@ void yk_transmitter_send_settings(struct yk_transmitter *transmitter, const stru
 void yk_transmitter_send_request(struct yk_transmitter *transmitter, const struct yk_id *node);
 /* Asks each node whose ID is among `words`, and which may only not be heard yet, to announce itself
  * (docs/protocol.md#announce). To be called while waiting for them. Returns when to call it again,
- * or `until` if that is earlier. */
+ * or `until` if that is earlier or it has finished. */
 yk_time yk_transmitter_ask(struct yk_transmitter *transmitter, const char *const *words,
                            size_t count, yk_time until);
 /* Asks the nodes until each ping has a result. The caller sets only their `node`. */

@@ -14,7 +14,6 @@
 #include "command/access.h"
 #include "command/print.h"
 #include "command/verbs.h"
-#include "core/wire/node_event.h"
 #include "diagnosis/path.h"
 
 #define REQUESTS 5 /* to a node that is not heard */
@@ -97,17 +96,18 @@ static void ping_node(struct run *run)
 
 /* Without a local agent, a node would count as offline if its one announcement was lost. If no
  * frame could be verified, a request would only be dropped, and put an error in the node's status. */
-static void ask_if_unheard(struct run *run, struct yk_id node)
+static void wait_for_node(struct run *run, struct yk_id node)
 {
-    const struct yk_site *site = run->facts.site;
+    const char *word = node.text;
+    yk_time next;
 
-    if (!run->may_send || run->context->is_complete || node.size == 0 ||
-        (run->context->accepted == 0 && site->receiver.drops[YK_DROP_AUTH] > 0)) {
+    if (!run->may_send ||
+        (run->context->accepted == 0 && run->facts.site->receiver.drops[YK_DROP_AUTH] > 0)) {
         return;
     }
-    for (int i = 0; i < REQUESTS && !yk_peers_is_live(&site->peers, &node); i++) {
-        yk_transmitter_send_request(&run->transmitter, &node);
-        yk_context_listen_until(run->context, yk_now() + YK_ASK_APART);
+    run->transmitter.asks_left = REQUESTS;
+    while ((next = yk_transmitter_ask(&run->transmitter, &word, 1, YK_TIME_NEVER)) != YK_TIME_NEVER) {
+        yk_context_listen_until(run->context, next);
     }
 }
 
@@ -131,7 +131,7 @@ static bool listen_for(struct run *run, const char *word, struct yk_refusal *why
             settle(run, word);
         }
     }
-    ask_if_unheard(run, run->facts.consumer);
+    wait_for_node(run, run->facts.consumer);
     if (!run->is_exact) {
         settle(run, word);
     }
@@ -140,7 +140,7 @@ static bool listen_for(struct run *run, const char *word, struct yk_refusal *why
     }
     yk_peers_expire_all(&run->context->observer->site.peers, yk_now());
     if ((consumer = yk_peers_find(&run->facts.site->peers, &run->facts.consumer)) != NULL) {
-        ask_if_unheard(run, consumer->pairing.producer);
+        wait_for_node(run, consumer->pairing.producer);
     }
     return true;
 }
