@@ -17,10 +17,3 @@ bool yk_conflict_check_admit(struct yk_conflict_check *check, const struct yk_co
                              const char *path, struct yk_refusal *why);
 /* Says what was heard. */
 void yk_conflict_check_close(struct yk_conflict_check *check);
-
-/* The words for both conflicts with `peer`, which `yoke add` shares. `choice` follows "choose another".
- * They return false. */
-bool yk_refuse_same_node(struct yk_refusal *why, enum yk_exit exit, const struct yk_peers *peers,
-                         const struct yk_peer *peer, const char *choice);
-bool yk_refuse_same_stream(struct yk_refusal *why, enum yk_exit exit, const struct yk_peers *peers,
-                           const struct yk_peer *peer, const char *choice);

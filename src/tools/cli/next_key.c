@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/natural.h"
+#include "cli/ping_loop.h"
 #include "cli/writer.h"
 #include "command/print.h"
 #include "diagnosis/location.h"
@@ -91,14 +92,14 @@ static void ask_all(struct yk_transmitter *transmitter, struct yk_ping *pings, s
     size_t silent = 0;
 
     swap_keys(&transmitter->context->access.auth);
-    yk_transmitter_ping(transmitter, pings, count);
+    yk_ping_loop(transmitter, pings, count);
     swap_keys(&transmitter->context->access.auth);
     for (size_t i = 0; i < count; i++) {
         if (pings[i].result == YK_PING_NO) {
             pings[count + silent++].node = pings[i].node;
         }
     }
-    yk_transmitter_ping(transmitter, pings + count, silent);
+    yk_ping_loop(transmitter, pings + count, silent);
 }
 
 static int report(const struct yk_context *context, const struct yk_ping *pings, size_t count,

@@ -2,14 +2,13 @@
 #pragma once
 
 #include "cli/context.h"
-#include "diagnosis/ping.h"
 
 struct yk_transmitter {
     struct yk_context *context;
-    uint64_t seq;   /* the last sequence number used */
-    int error;      /* errno of the last send; 0: it succeeded */
+    uint64_t seq;       /* the last sequence number used */
+    int error;          /* errno of the last send; 0: it succeeded */
     unsigned asks_left; /* how often yk_transmitter_ask may still send; a tool may raise it */
-    yk_time ask_at; /* when it may send again */
+    yk_time ask_at;     /* when it may send again */
 };
 
 /* Makes an unpredictable id "PREFIX-HEX". Returns false and fills `why` on an error. */
@@ -31,5 +30,3 @@ void yk_transmitter_send_request(struct yk_transmitter *transmitter, const struc
  * or `until` if that is earlier or it has finished. */
 yk_time yk_transmitter_ask(struct yk_transmitter *transmitter, const char *const *words,
                            size_t count, yk_time until);
-/* Asks the nodes until each ping has a result. The caller sets only their `node`. */
-void yk_transmitter_ping(struct yk_transmitter *transmitter, struct yk_ping *list, size_t count);

@@ -9,7 +9,7 @@
 #include "cli/local.h"
 #include "cli/names.h"
 #include "cli/next_key.h"
-#include "cli/transmit.h"
+#include "cli/ping_loop.h"
 #include "cli/writer.h"
 #include "command/access.h"
 #include "command/print.h"
@@ -89,7 +89,7 @@ static void ping_node(struct run *run)
 {
     struct yk_ping ping = {.node = run->facts.consumer};
 
-    yk_transmitter_ping(&run->transmitter, &ping, 1);
+    yk_ping_loop(&run->transmitter, &ping, 1);
     run->ping = yk_ping_check(&ping, run->facts.key);
     run->facts.ping = &run->ping;
 }
@@ -106,7 +106,8 @@ static void wait_for_node(struct run *run, struct yk_id node)
         return;
     }
     run->transmitter.asks_left = REQUESTS;
-    while ((next = yk_transmitter_ask(&run->transmitter, &word, 1, YK_TIME_NEVER)) != YK_TIME_NEVER) {
+    while ((next = yk_transmitter_ask(&run->transmitter, &word, 1, YK_TIME_NEVER)) !=
+           YK_TIME_NEVER) {
         yk_context_listen_until(run->context, next);
     }
 }

@@ -7,11 +7,11 @@
 #include "base/name.h"
 #include "base/owner.h"
 #include "base/path_owner.h"
-#include "cli/conflict_check.h"
 #include "cli/local.h"
 #include "cli/names.h"
 #include "command/print.h"
 #include "config/key.h"
+#include "diagnosis/conflict.h"
 #include "diagnosis/media.h"
 #include "setup/ask.h"
 
