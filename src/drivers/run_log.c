@@ -95,18 +95,17 @@ static bool admit(struct yk_run_log *log, const struct yk_driver_env *env, bool 
 }
 
 void yk_run_log_output(struct yk_run_log *log, const struct yk_driver_env *env, bool is_retry,
-                       const char *name, const char *mark, const char *line)
+                       const char *name, const char *line)
 {
     char text[TEXT_MAX];
 
-    snprintf(text, sizeof text, "%s output: %s%s", name, mark, line);
+    snprintf(text, sizeof text, "%s output: %s", name, line);
     if (admit(log, env, is_retry, text)) {
         /* The rate limit counts lines by their format, except for this one. It would otherwise hide
          * a cause that follows a long banner. */
         env->log(env->host, YK_LOG_INFO, "%s", text);
     } else {
-        env->log(env->host, is_retry ? YK_LOG_DEBUG : YK_LOG_INFO, "%s output: %s%s", name, mark,
-                 line);
+        env->log(env->host, is_retry ? YK_LOG_DEBUG : YK_LOG_INFO, "%s output: %s", name, line);
     }
 }
 

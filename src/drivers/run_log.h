@@ -14,9 +14,9 @@ struct yk_run_log {
     bool has_overflowed; /* the log says that it lacks new lines */
 };
 
-/* Logs a line that the program `name` has printed. `mark` is as for yk_process_with_last_line. */
+/* Logs a line that the program `name` has printed. The caller marks that of a user's program. */
 void yk_run_log_output(struct yk_run_log *log, const struct yk_driver_env *env, bool is_retry,
-                       const char *name, const char *mark, const char *line);
+                       const char *name, const char *line);
 /* Logs a sentence about a run, such as its start or its end. */
 __attribute__((format(printf, 5, 6))) void yk_run_log_step(struct yk_run_log *log,
                                                            const struct yk_driver_env *env,

@@ -39,7 +39,7 @@ static void check(struct yk_hook *hook, const struct yk_process_end *end)
         return;
     }
     if (end->last_line[0] != '\0') {
-        yk_append(text, sizeof text, ": ", YK_OUTPUT_MARK "%s", end->last_line);
+        yk_append(text, sizeof text, ": ", "%s", YK_PROCESS_MARK(end->last_line));
     }
     report_failure(hook, text);
 }
@@ -49,8 +49,8 @@ static void on_output(void *owner, enum yk_process_event event, const char *text
     struct yk_hook *hook = owner;
 
     if (event == YK_PROCESS_OUTPUT) {
-        yk_log_kind_from(hook->log, YK_LOG_INFO, "on_change output",
-                         "on_change output: " YK_OUTPUT_MARK "%s", text);
+        yk_log_kind_from(hook->log, YK_LOG_INFO, "on_change output", "on_change output: %s",
+                         YK_PROCESS_MARK(text));
     } else if (event == YK_PROCESS_OVERDUE) {
         yk_process_abandon(hook->process);
     } else if (event == YK_PROCESS_ENDED) {

@@ -103,8 +103,8 @@ static void read_line(struct yk_switcher_runner *runner, const char *line)
     struct yk_switcher *switcher = &runner->switcher;
 
     if (!yk_switcher_read_line(switcher, line) && has_failed(switcher) && runner->left == NULL) {
-        yk_run_log_output(&runner->log, env_of(runner), true, switcher->name.text, YK_OUTPUT_MARK,
-                          line);
+        yk_run_log_output(&runner->log, env_of(runner), true, switcher->name.text,
+                          YK_PROCESS_MARK(line));
     }
 }
 

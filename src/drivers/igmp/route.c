@@ -275,9 +275,9 @@ static void process_overdue(struct yk_igmp *self)
 }
 
 /* yoke's encoder prints no secrets. */
-static const char *mark_of(const struct yk_igmp *self)
+static bool needs_mark(const struct yk_igmp *self)
 {
-    return self->encoder != NULL ? "" : YK_OUTPUT_MARK;
+    return self->encoder == NULL;
 }
 
 static void process_ended(struct yk_igmp *self, const char *how)
@@ -286,7 +286,7 @@ static void process_ended(struct yk_igmp *self, const char *how)
     bool started = end->way != YK_PROCESS_UNSTARTED;
     char reason[YK_PROCESS_HOW_MAX];
 
-    yk_process_with_last_line(reason, self->process, mark_of(self));
+    yk_process_with_last_line(reason, self->process, needs_mark(self));
     self->is_retrying = self->encoder != NULL && end->way == YK_PROCESS_EXITED &&
                         end->number == YK_EXIT_NOT_YET &&
                         yk_igmp_encoder_restart_soon(self->encoder);
@@ -329,7 +329,8 @@ static void on_process(void *context, enum yk_process_event event, const char *t
     switch (event) {
     case YK_PROCESS_OUTPUT:
         yk_run_log_output(&self->runs.log, &self->env, is_retry(self),
-                          yk_process_name(self->process), mark_of(self), text);
+                          yk_process_name(self->process),
+                          needs_mark(self) ? YK_PROCESS_MARK(text) : text);
         break;
     case YK_PROCESS_SETTLED:
         yk_igmp_report_state(self);

@@ -73,13 +73,18 @@ const char *yk_process_redact(char out[YK_PROCESS_QUOTE_MAX], const char *line)
     return yk_url_redact_all(out, YK_PROCESS_QUOTE_MAX, line, strlen(line) >= YK_PROCESS_LINE_MAX);
 }
 
-const char *yk_process_quote(char out[YK_PROCESS_QUOTE_MAX], const char *line)
+const char *yk_process_mark(char out[YK_PROCESS_QUOTE_MAX], const char *line)
 {
     out[0] = '\0';
     if (line[0] != '\0') {
-        yk_append(out, YK_PROCESS_QUOTE_MAX, "", YK_OUTPUT_MARK "%s", YK_PROCESS_REDACT(line));
+        yk_append(out, YK_PROCESS_QUOTE_MAX, "", YK_OUTPUT_MARK "%s", line);
     }
     return out;
+}
+
+const char *yk_process_quote(char out[YK_PROCESS_QUOTE_MAX], const char *line)
+{
+    return yk_process_mark(out, YK_PROCESS_REDACT(line));
 }
 
 static void end_line(struct yk_process *process)
@@ -421,12 +426,13 @@ const char *yk_process_name(const struct yk_process *process)
 }
 
 const char *yk_process_with_last_line(char out[YK_PROCESS_HOW_MAX],
-                                      const struct yk_process *process, const char *mark)
+                                      const struct yk_process *process, bool is_marked)
 {
+    const char *line = YK_PROCESS_REDACT(process->end.last_line);
+
     snprintf(out, YK_PROCESS_HOW_MAX, "%s", process->how);
-    if (process->end.last_line[0] != 0) {
-        yk_append(out, YK_PROCESS_HOW_MAX, ": ", "%s%s", mark,
-                  YK_PROCESS_REDACT(process->end.last_line));
+    if (line[0] != 0) {
+        yk_append(out, YK_PROCESS_HOW_MAX, ": ", "%s", is_marked ? YK_PROCESS_MARK(line) : line);
     }
     return out;
 }

@@ -60,7 +60,10 @@ struct yk_process_end {
 /* Writes a line of a command's output without the secrets of URLs. Other secrets remain. */
 const char *yk_process_redact(char out[YK_PROCESS_QUOTE_MAX], const char *line);
 #define YK_PROCESS_REDACT(line) yk_process_redact((char[YK_PROCESS_QUOTE_MAX]){0}, (line))
-/* The same for a message: the mark precedes the line, unless that is empty. */
+/* Writes the line after YK_OUTPUT_MARK, or nothing if it is empty. */
+const char *yk_process_mark(char out[YK_PROCESS_QUOTE_MAX], const char *line);
+#define YK_PROCESS_MARK(line) yk_process_mark((char[YK_PROCESS_QUOTE_MAX]){0}, (line))
+/* Does both, for a message. */
 const char *yk_process_quote(char out[YK_PROCESS_QUOTE_MAX], const char *line);
 #define YK_PROCESS_QUOTE(line) yk_process_quote((char[YK_PROCESS_QUOTE_MAX]){0}, (line))
 
@@ -84,9 +87,9 @@ enum yk_process_state yk_process_state(const struct yk_process *process);
 pid_t yk_process_id(const struct yk_process *process);
 /* The program's name without its directory. */
 const char *yk_process_name(const struct yk_process *process);
-/* Writes the sentence of the event ENDED, followed by `mark` and the last line of output. The mark is
- * "" only for a program whose output may be announced. To be used during that event. */
+/* Writes the sentence of the event ENDED, followed by the last line of output. Only a program whose
+ * output may be announced needs no mark. To be used during that event. */
 const char *yk_process_with_last_line(char out[YK_PROCESS_HOW_MAX],
-                                      const struct yk_process *process, const char *mark);
+                                      const struct yk_process *process, bool is_marked);
 /* How the process ended. To be used during the event ENDED. */
 const struct yk_process_end *yk_process_end(const struct yk_process *process);

@@ -39,7 +39,7 @@ static void tell(void *owner, enum yk_process_event event, const char *text)
         ck_assert(!ended);
         ended = true;
         if (process != NULL) { /* one test has two */
-            yk_process_with_last_line(reason, process, "");
+            yk_process_with_last_line(reason, process, false);
         }
         process = NULL;
         snprintf(how, sizeof how, "%s", text);

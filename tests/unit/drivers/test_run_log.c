@@ -25,7 +25,7 @@ static bool is_logged(const char *line)
 {
     unsigned before = counts[YK_LOG_INFO];
 
-    yk_run_log_output(&run_log, &env, true, "ffmpeg", YK_OUTPUT_MARK, line);
+    yk_run_log_output(&run_log, &env, true, "ffmpeg", line);
     return counts[YK_LOG_INFO] > before;
 }
 
@@ -84,7 +84,7 @@ START_TEST(only_a_retry_hides_a_known_line)
 {
     start();
     for (int run = 0; run < 3; run++) {
-        yk_run_log_output(&run_log, &env, run == 2, "sh", YK_OUTPUT_MARK, "no sound");
+        yk_run_log_output(&run_log, &env, run == 2, "sh", "no sound");
         yk_run_log_step(&run_log, &env, run == 2, YK_LOG_WARNING, "ended after %d s", run);
     }
     ck_assert_uint_eq(counts[YK_LOG_INFO], 2);

@@ -13,7 +13,7 @@ static void on_end(struct yk_usbip_daemon *daemon)
 {
     char text[YK_PROCESS_HOW_MAX];
 
-    yk_process_with_last_line(text, daemon->process, "");
+    yk_process_with_last_line(text, daemon->process, false);
     daemon->env->log(daemon->env->host, daemon->stopping ? YK_LOG_INFO : YK_LOG_WARNING, "%s",
                      text);
     if (yk_process_end(daemon->process)->way == YK_PROCESS_UNSTARTED) {
