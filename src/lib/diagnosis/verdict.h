@@ -75,7 +75,8 @@ struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict);
 bool yk_verdict_replaces_advice(const struct yk_node_verdict *verdict);
 /* The label and detail for people, which can be more exact than those of its code. */
 const struct yk_fault_info *yk_verdict_words(const struct yk_node_verdict *verdict);
-/* The label for a text about the node itself: a warning describes what the node controls. */
+/* The label to follow the name of the node or its switcher. It is that of the cause, unless the cause
+ * is a warning about a device: "the switcher bar: Offline" must not become "Switcher offline". */
 const char *yk_verdict_own_label(const struct yk_node_verdict *verdict);
 /* The values are valid as long as `verdict` is. */
 void yk_verdict_members(struct yk_verdict_members *out, const struct yk_node_verdict *verdict);
