@@ -97,8 +97,8 @@ CONTROL_MUTANTS = [
     Mutant(
         "undo-overrides-a-later-setting",
         "switching/setting_undo.c",
-        "(is_own ? origin->others : origin->request) > undo->undoes",
-        "false",
+        "if (is_set_by_another(",
+        "if (false && is_set_by_another(",
     ),
     # schedules
     Mutant("run-needs-no-channel", "schedules/run_channels.c", "channel != NULL && gives_source(line)", "false"),

@@ -15,9 +15,8 @@ struct write {
     json_int_t request; /* 0: past control */
     const char *panel;
     struct text before, after;
-    bool is_step;     /* of its panel's history */
-    bool stands;      /* a step that its panel has not taken back, or a change past control */
-    bool hides_older; /* control has forgotten who came before it; see docs/simulator.md */
+    bool is_step; /* of its panel's history */
+    bool stands;  /* a step that its panel has not taken back, or a change past control */
 };
 
 static struct value {
@@ -183,9 +182,6 @@ static bool is_set_by_another(const struct value *value, int since, const char *
         if (!yk_text_is(write->panel, panel) && !seems_older(write, &value->writes[since])) {
             return true;
         }
-        if (write->hides_older) {
-            break;
-        }
     }
     return false;
 }
@@ -216,16 +212,9 @@ static void check_restored(const struct value *value, int at, const json_t *line
 static void take_back_step(struct value *value, int at, const json_t *answer, struct text after)
 {
     const char *panel = value->writes[at].panel;
-    int first = find_first_step(value, at);
-    int older = find_standing(value, first);
-    bool hides_older = older >= 0 && !yk_text_is(value->writes[older].panel, panel);
 
-    for (int i = first; i < value->count; i++) {
-        hides_older |= value->writes[i].hides_older;
+    for (int i = find_first_step(value, at); i < value->count; i++) {
         value->writes[i].stands = false;
-    }
-    if (value->aspect == UNDO_VOLUME && older >= 0) {
-        value->writes[older].hides_older |= hides_older;
     }
     add_write(value, (struct write){.request = yk_integer_of(answer, "request"),
                                     .panel = panel,

@@ -64,6 +64,20 @@ START_TEST(a_second_ring_does_not_hide_that_somebody_has_switched_the_tv_on)
 }
 END_TEST
 
+START_TEST(a_colleagues_undo_does_not_hide_their_earlier_change)
+{
+    open_bar();
+
+    json_int_t first = request_of(SET("anna", "tv-1", "'volume':20"));
+
+    request_of(SET("marc", "tv-1", "'volume':50"));
+    request_of(SET("anna", "tv-1", "'volume':20"));
+    request_of(SET("marc", "tv-1", "'volume':70"));
+    CALL("marc POST /undo", "tv-1 volume=20 saved");
+    UNDO("anna", first, "tv-1 volume=10 superseded");
+}
+END_TEST
+
 START_TEST(a_lock_keeps_the_step_for_after_the_unlock)
 {
     static const struct {
@@ -227,6 +241,7 @@ int main(void)
         an_older_request_leaves_the_callers_own_later_changes,
         the_callers_own_changes_do_not_count_once_the_value_is_back,
         a_second_ring_does_not_hide_that_somebody_has_switched_the_tv_on,
+        a_colleagues_undo_does_not_hide_their_earlier_change,
         a_lock_keeps_the_step_for_after_the_unlock,
         a_lock_on_one_tile_keeps_the_step_of_a_wall,
         a_step_that_is_overridden_or_partly_undone_is_used_up,

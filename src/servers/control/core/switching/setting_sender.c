@@ -250,23 +250,20 @@ static void predict(struct yk_switch_line *line, const struct yk_device *screen)
     }
 }
 
+/* An undo restores the origin together with the value, as if its request had never been made. */
 static struct yk_setting_origin origin_after(const struct yk_switch_line *line, enum yk_setting key,
                                              struct yk_setting_origin last)
 {
-    struct yk_setting_origin origin = {.request = line->of->request, .panel = line->of->panel};
+    const struct yk_switch *request = line->of;
 
     if (line->restores) {
-        origin = line->set->origins[key];
-    } else {
-        origin.others = last.request;
-        if (origin.request < last.request) { /* a slider keeps the number of its first step */
-            origin.request = last.request + 1;
-        }
+        return line->set->origins[key];
     }
-    if (origin.panel == last.panel) {
-        origin.others = last.others;
-    }
-    return origin;
+    return (struct yk_setting_origin){
+        /* a slider keeps the number of its first step, and may come after a newer request */
+        .request = request->request < last.request ? last.request + 1 : request->request,
+        .panel = request->panel,
+        .others = request->panel == last.panel ? last.others : last.request};
 }
 
 void yk_settings_submit(struct yk_switch_line *line)

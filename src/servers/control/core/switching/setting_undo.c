@@ -13,11 +13,12 @@ static bool can_restore(const struct yk_settings *earlier, enum yk_setting key)
     return key != YK_SETTING_TV_CHANNEL || yk_setting_in(earlier->has_value, key);
 }
 
-/* An entry is {value, was, request, panel}; the last two are the origin of `was`. */
+/* An entry is {value, was, request, panel, others}; the last three are the origin of `was`. */
 static struct yk_setting_origin origin_of(const json_t *entry)
 {
     return (struct yk_setting_origin){.request = yk_integer_of(entry, "request"),
-                                      .panel = yk_integer_of(entry, "panel")};
+                                      .panel = yk_integer_of(entry, "panel"),
+                                      .others = yk_integer_of(entry, "others")};
 }
 
 void yk_settings_remember(const struct yk_switch_line *line, const struct yk_setting_state *state)
@@ -41,11 +42,11 @@ void yk_settings_remember(const struct yk_switch_line *line, const struct yk_set
             json_object_del(entries, yk_setting_name(key));
             continue;
         }
-        json_object_set_new(entries, yk_setting_name(key),
-                            json_pack("{s:o, s:o, s:I, s:I}", "value",
-                                      yk_setting_value(&set->values, key), "was",
-                                      yk_setting_value(&set->earlier, key), "request",
-                                      origin.request, "panel", origin.panel));
+        json_object_set_new(
+            entries, yk_setting_name(key),
+            json_pack("{s:o, s:o, s:I, s:I, s:I}", "value", yk_setting_value(&set->values, key),
+                      "was", yk_setting_value(&set->earlier, key), "request", origin.request,
+                      "panel", origin.panel, "others", origin.others));
     }
     yk_switch_keep_undo(line, "settings",
                         json_object_size(entries) > 0 ? json_incref(entries) : NULL);
@@ -109,17 +110,24 @@ void yk_undo_logged_settings(struct yk_switch *undo, const json_t *line)
     }
 }
 
+/* True when another panel has set the key after the request that is undone. A slider that has
+ * overridden such a change may still go back to it. */
+static bool is_set_by_another(const struct yk_switch_line *line, enum yk_setting key,
+                              struct yk_setting_origin last)
+{
+    if (last.panel != line->of->panel) {
+        return last.request > line->of->undoes;
+    }
+    return last.others > line->of->undoes && last.others > line->set->origins[key].request;
+}
+
 static bool is_changed_since(const struct yk_switch_line *line, enum yk_setting key)
 {
     const struct yk_switch *undo = line->of;
     const struct yk_device *device = yk_device_find(undo->control, line->screen.text);
-    const struct yk_setting_origin *origin = &device->setting_state.origins[key];
-    bool is_own = origin->panel == undo->panel;
-    /* A slider may have overridden a newer request, and then goes back to that one's value. */
-    bool goes_back_to_others = is_own && origin->others <= line->set->origins[key].request;
     struct yk_settings newest = device->setting_state.newest;
 
-    if ((is_own ? origin->others : origin->request) > undo->undoes && !goes_back_to_others) {
+    if (is_set_by_another(line, key, device->setting_state.origins[key])) {
         return true;
     }
     yk_device_read_channel(undo->control, device, &newest);
