@@ -72,7 +72,8 @@ static bool overrules(const struct order *order, const struct run *run, int scre
 {
     int wanted = run->schedule->values[order->place][order->aspect];
 
-    if (order->run == run) {
+    /* Every switch orders a tile, but only another tile keeps the run away. */
+    if (order->run == run || (order->aspect == TILE && order->value == wanted)) {
         return false;
     }
     if (order->run != NULL && order->run > run && order->value != wanted &&

@@ -179,7 +179,8 @@ static void defer_run(const struct account *who, struct run *run, struct selecti
             turn->holds_until = run_due(run) + (yk_time)request.minutes * MINUTE;
         }
         /* The answer omits a screen that the schedule's owner has lost for the moment. */
-        turn->is_lost |= run->schedule->owner == &accounts[MARC] && is_in(DECK, screen) &&
+        turn->is_lost |= run->schedule->owner == &accounts[MARC] && venue.is_marc_limited &&
+                         is_in(DECK, screen) &&
                          (request.action != EVENT_RESTORE || turn->deferred_at != YK_TIME_NEVER);
     }
     history_count(request.action, places != 0);
@@ -226,6 +227,7 @@ static void look(const struct account *who)
 static void limit_marc(bool is_limited)
 {
     MUST("root PUT /accounts/marc {'rooms':%s}", is_limited ? "['Lounge']" : "null");
+    venue.is_marc_limited = is_limited;
     history_count(EVENT_OWNER_LIMITED, is_limited);
 }
 

@@ -47,6 +47,7 @@ extern struct venue {
     int devices;        /* unpacked so far */
     yk_time started_at; /* of the server; YK_TIME_NEVER: it is down */
     yk_time crashed_at;
+    bool is_marc_limited; /* to the lounge */
 } venue;
 
 static inline int venue_next(unsigned set, int from)
