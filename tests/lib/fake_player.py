@@ -3,6 +3,8 @@
 import json
 import socket
 
+from lab import DEADLINE_S
+
 
 class Player:
     """Reports whatever facts the test gives it."""
@@ -13,9 +15,11 @@ class Player:
         self.listener = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
         self.listener.bind(str(folder / f"{dec.id}.sock"))
         self.listener.listen()
+        self.listener.settimeout(DEADLINE_S)
 
     def wait_play(self):
         self.agent, _ = self.listener.accept()
+        self.agent.settimeout(DEADLINE_S)
         order, self.unread = {}, {}
         while order.get("order") != "play":
             message, descriptors, _, _ = socket.recv_fds(self.agent, 4096, 1)

@@ -322,7 +322,6 @@ def test_the_name_survives_a_new_router(lab):
     )
 
     player = Player(type("Screen", (), {"host": first.host, "id": first.id}))
-    player.listener.settimeout(DEADLINE_S)
     with player.listener.accept()[0] as link:
         link.settimeout(DEADLINE_S)
         text = wait_for("a text for the TV", lambda: json.loads(link.recv(4096)).get("text"))
