@@ -14,7 +14,7 @@ from lab import need_nftables, wait_for
 from node_folder import Folder
 
 PAGE = "docs/operate/key-rotation.md"
-ATTEMPTS = 10  # on a busy machine, an answer can be too late to count
+ATTEMPTS = 2  # one is enough, unless a busy machine holds up a node beyond the step's time limit
 
 
 def from_host(host, *words):
