@@ -1,6 +1,6 @@
 // switching.js - switches, salvos and undo, and their answers in words. Each resolves to the server's answer.
 
-// The request that the toast is about: {request, title, lines, said, mayUndo}.
+// The request that the toast is about: {request, title, lines, said, isUndo, mayUndo}.
 let lastSwitch = {};
 // For each call under way, the rows of the log by request: the stream can be quicker than the answer.
 const earlyRows = new Set();
@@ -39,27 +39,28 @@ const darkLines = (lines) => lines.filter((line) => isApplied(line) && line.verd
 const unseenLines = (lines) => lines.filter((line) => isApplied(line) && line.off && model.screens.has(line.screen));
 
 // Lists only the screens without a picture, so that the warning fits in the toast.
-function reportDark(dark, undoOffer) {
+function darkOutcome(dark, done) {
   const [{ source, verdict, offline }] = dark;
   const sources = new Set(dark.map((line) => line.source)).size;
   const state = offline === "source" ? "is offline" : verdict.code === "no-signal" ? "has no signal" : "has a fault";
   return sources === 1
-    ? say(verdict.label, `${linesText(dark)}\nSwitched, but ${sourceName(source)} ${state}.`, "bad", undoOffer)
-    : say(`${sources} sources not working`, linesText(dark), "bad", undoOffer);
+    ? { bold: verdict.label, text: `${linesText(dark)}\n${done}, but ${sourceName(source)} ${state}.`, severity: "bad" }
+    : { bold: `${sources} sources not working`, text: linesText(dark), severity: "bad" };
 }
 
 // The heading for results of which some have failed. It counts screens, and sources before settings.
-function failureHeading(lines) {
+function failureHeading(lines, isUndo = false) {
   const isPortThatFollowed = (line) => (line.released || (line.follower && model.screens.get(line.screen)?.kind !== "hdmi")) && !refusalText(line);
   const routes = lines.filter((line) => !isSettingResult(line) && !isPortThatFollowed(line));
-  const [counted, verb] = routes.length > 0 ? [routes, "switched"] : [lines, "changed"];
+  const [counted, usualVerb] = routes.length > 0 ? [routes, "switched"] : [lines, "changed"];
+  const verb = isUndo ? "undone" : usualVerb;
   const screens = [...groupBy(counted, (line) => line.screen).values()];
   const done = screens.filter((own) => !own.some(refusalText)).length;
   if (done === screens.length) {
-    return lines.filter(refusalText).every(isTuning) ? "Switched, but a channel was not changed" : "Switched, but not all settings applied";
+    return `${capitalised(verb)}, but ${lines.filter(refusalText).every(isTuning) ? "a channel was not changed" : "not all settings applied"}`;
   }
   if (done === 0 && !lines.every(refusalText)) {
-    return "Partly changed";
+    return isUndo ? "Partly undone" : "Partly changed";
   }
   return done === 0 ? "Not " + verb : `${done} of ${screens.length} ${verb}`;
 }
@@ -70,9 +71,9 @@ function withoutRepeats(failed) {
   return failed.filter((line) => !isSettingResult(line) || line.outcome === "refused" || !routes.has(line.screen + " " + line.outcome));
 }
 
-function offerToTurnOn(unseen) {
-  const ids = unseen.map((line) => line.screen).filter((id) => canSet(model.screens.get(id), "power"));
-  return ids.length > 0 ? { label: "Turn on", act: () => sendSettings(ids, { power: "on" }) } : undefined;
+function offerPower(lines, power) {
+  const ids = lines.map((line) => line.screen).filter((id) => model.screens.get(id)?.can.includes("power"));
+  return ids.length > 0 ? { label: "Turn " + power, act: () => sendSettings(ids, { power }) } : undefined;
 }
 
 // A request that changed nothing has no undo step.
@@ -106,8 +107,8 @@ function skippedHeading(lines) {
   return reached.length < screens.length ? `${reached.length} of ${count(screens.length, "screen")}` : undefined;
 }
 
-// Reports a switch that has worked, but leaves nothing to watch. Returns undefined if there is none.
-function reportIdleSource(lines, undoOffer) {
+// For a switch that has worked, but leaves nothing to watch; otherwise undefined.
+function idleOutcome(lines, done) {
   const turnedOff = new Set(lines.filter((line) => line.set?.power === "off").map((line) => line.screen));
   const routes = lines.filter((line) => isApplied(line) && !isSettingResult(line) && !turnedOff.has(line.screen) && model.sources.has(line.source));
   const cautioned = lines.filter((line) => isApplied(line) && line.caution);
@@ -118,14 +119,26 @@ function reportIdleSource(lines, undoOffer) {
     const [{ caution, source }] = cautioned;
     const wake = model.sources.get(source)?.tuned?.standby && { label: "Channel", act: () => askForChannel(source) };
     return cautioned.every((line) => line.caution.code === caution.code)
-      ? say(caution.label, `${linesText(cautioned)}\n${caution.hint}.`, "waiting", wake, undoOffer)
-      : say("Not playing", linesText(cautioned, (line) => line.caution.label), "waiting", undoOffer);
+      ? { bold: caution.label, text: `${linesText(cautioned)}\n${caution.hint}.`, severity: "waiting", offer: wake }
+      : { bold: "Not playing", text: linesText(cautioned, (line) => line.caution.label), severity: "waiting" };
   }
-  return pause && say(pause.label, [pause.advice, linesText(paused), `Switched, but ${pause.cause}.`].filter(Boolean).join("\n"), "waiting", undoOffer);
+  return pause && { bold: pause.label, text: [pause.advice, linesText(paused), `${done}, but ${pause.cause}.`].filter(Boolean).join("\n"), severity: "waiting" };
 }
 
-function reportOutcome({ request, title, lines, mayUndo: isUndoable }) {
-  const undoOffer = isUndoable && hasUndoStep(lines) && { label: "Undo", act: () => undo(request) };
+// An undo cannot turn a TV off whose power had never been set, because its earlier state is not known.
+function stillOnOutcome(lines) {
+  const stillOn = lines.filter((line) => isApplied(line) && line.set?.power === null && line.was?.power === "on");
+  const bold = stillOn.length === 1 ? "Undone, but TV stays on" : "Undone, but TVs stay on";
+  return stillOn.length > 0 && { bold, text: screensText(stillOn.map((line) => line.screen)), severity: "waiting", offer: offerPower(stillOn, "off") };
+}
+
+/**
+ * Words the result of a switch, wherever it was started.
+ * @param {{lines: any[], title?: string, isUndo?: boolean}} result `title` is the heading if all has worked
+ * @returns {{bold: string, text: string, severity: Severity, offer?: Offer}}
+ */
+function outcomeOf({ lines, title, isUndo }) {
+  const done = isUndo ? "Undone" : lines.every(isSettingResult) ? "Saved" : "Switched";
   // The toast has room for the cause, but not also for the screens of a wall that it holds back.
   const failed = withoutRepeats(lines.filter(refusalText)).sort((a, b) => Boolean(a.blocked_by) - Boolean(b.blocked_by));
   const dark = darkLines(lines);
@@ -133,23 +146,27 @@ function reportOutcome({ request, title, lines, mayUndo: isUndoable }) {
   const unseen = unseenLines(lines);
   // A missing picture matters more than a setting that was not applied.
   if (dark.length > 0 && failed.every(isSettingResult)) {
-    return reportDark(dark, undoOffer);
+    return darkOutcome(dark, done);
   }
   if (failed.length + faulty.length > 0) {
-    const done = lines.every(isSettingResult) ? "Saved" : "Switched";
-    const bold = failed.length > 0 ? failureHeading(lines) : `${done}, but check ${count(new Set(faulty.map((line) => line.screen)).size, faulty.every(isTuning) ? "channel" : "screen")}`;
-    const texts = [linesText(failed, refusalText), linesText(faulty, doubtText), linesText(unseen, () => "switched, but the TV is off")];
-    return say(bold, texts.filter(Boolean).join("\n"), "bad", offerToTurnOn(unseen), undoOffer);
+    const bold = failed.length > 0 ? failureHeading(lines, isUndo) : `${done}, but check ${count(new Set(faulty.map((line) => line.screen)).size, faulty.every(isTuning) ? "channel" : "screen")}`;
+    const texts = [linesText(failed, refusalText), linesText(faulty, doubtText), linesText(unseen, () => done.toLowerCase() + ", but the TV is off")];
+    return { bold, text: texts.filter(Boolean).join("\n"), severity: "bad", offer: offerPower(unseen, "on") };
   }
   if (unseen.length > 0) {
     const [bold, subject] = unseen.length === 1 ? ["TV off", "the TV is"] : [`${unseen.length} TVs off`, "the TVs are"];
-    return say(bold, `${linesText(unseen)}\nSwitched, but ${subject} off.`, "waiting", offerToTurnOn(unseen), undoOffer);
+    return { bold, text: `${linesText(unseen)}\n${done}, but ${subject} off.`, severity: "waiting", offer: offerPower(unseen, "on") };
   }
   const texts = [linesText(lines.filter(isApplied)), linesText(lines.filter(isSkipped), skippedText)].filter(Boolean);
   const shortfall = skippedHeading(lines);
-  return reportIdleSource(lines, undoOffer) ?? (shortfall
-    ? say(shortfall, texts.reverse().join("\n"), "waiting", undoOffer)
-    : say(title ?? successHeading(lines), texts.join("\n"), "good", undoOffer));
+  return (isUndo && stillOnOutcome(lines)) || idleOutcome(lines, done) || (shortfall
+    ? { bold: shortfall, text: texts.reverse().join("\n"), severity: "waiting" }
+    : { bold: title ?? successHeading(lines), text: texts.join("\n"), severity: "good" });
+}
+
+function reportOutcome(result) {
+  const { bold, text, severity, offer } = outcomeOf(result);
+  return say(bold, text, severity, offer, result.mayUndo && hasUndoStep(result.lines) && { label: "Undo", act: () => undo(result.request) });
 }
 
 function reportError(bold, answer) {
@@ -160,6 +177,7 @@ function reportError(bold, answer) {
 
 // `said` announces the call. Its success does not replace what a later press has put into the toast.
 async function sendSwitch(path, body, said, title) {
+  const isUndo = path === "/undo";
   const rows = new Map();
   earlyRows.add(rows);
   const answer = await postInOrder(path, body);
@@ -168,12 +186,11 @@ async function sendSwitch(path, body, said, title) {
     model.me.may_undo &&= "request" in body;
     reportError("Nothing to undo", answer);
   } else if (answer.error) {
-    reportError(body.set ? "Not changed" : "Not switched", answer);
+    reportError(isUndo ? "Not undone" : body.set ? "Not changed" : "Not switched", answer);
   } else {
     model.me.may_undo = answer.may_undo;
     if (frame.said === said || answer.results.some(refusalText)) {
-      lastSwitch = { request: answer.request, title, lines: answer.results, mayUndo: answer.may_undo && path !== "/undo" };
-      correctLines(rows.get(answer.request));
+      lastSwitch = { request: answer.request, title, lines: correctedLines(answer.results, rows.get(answer.request)), isUndo, mayUndo: answer.may_undo && !isUndo };
       lastSwitch.said = reportOutcome(lastSwitch);
     }
   }
@@ -182,11 +199,11 @@ async function sendSwitch(path, body, said, title) {
 }
 
 // What the screens announce after their acknowledgment corrects the answer. A row lacks the screens of other rooms.
-function correctLines(row) {
+function correctedLines(lines, row) {
   const newer = groupBy(row?.lines ?? [], (line) => line.screen);
   // A setting that its device refuses later moves to a line of its own.
   const isPartOf = (part, line) => line.set ? Boolean(part.set) && Object.keys(part.set).every((key) => key in line.set) : !part.set;
-  lastSwitch.lines = lastSwitch.lines.flatMap((line) => {
+  return lines.flatMap((line) => {
     const parts = newer.get(line.screen)?.filter((part) => isPartOf(part, line)) ?? [];
     return (parts.length > 0 ? parts : [line]).map((part) => ({ verdict: line.verdict, offline: line.offline, off: line.off, caution: line.caution, ...part }));
   });
@@ -198,7 +215,7 @@ onChange((what, row) => {
   }
   earlyRows.forEach((rows) => rows.set(row.request, row));
   if (row.request === lastSwitch.request && frame.said === lastSwitch.said) {
-    correctLines(row);
+    lastSwitch.lines = correctedLines(lastSwitch.lines, row);
     lastSwitch.said = reportOutcome(lastSwitch);
   }
 });

@@ -18,7 +18,7 @@ let drawnAnswer = null;
  * @param {string} bold
  * @param {string} [text]
  * @param {Severity} [severity]
- * @param {...(Offer | undefined | false | null)} offers the first is the toast's button; the details have all
+ * @param {...(Offer | undefined | false | null)} offers the first is the toast's button, and an Undo after it an icon; the details have all
  */
 function say(bold, text, severity, ...offers) {
   unsay();
@@ -55,7 +55,7 @@ function makeToast(answer) {
     bold,
     text,
     severity = "good",
-    offers: [offer],
+    offers: [offer, second],
   } = answer;
   const [heading, detail] = [make("b", text ? "cut" : "cut wraps"), make("small", "cut")];
   const words = nest(
@@ -67,6 +67,7 @@ function makeToast(answer) {
     make("div", "toast covers"),
     words,
     offer ? button(offer.label, () => offer.act(), "toast-offer") : "",
+    severity !== "bad" && second?.label === "Undo" ? iconButton("undo", "Undo", () => second.act(), "icon") : "",
     severity === "bad" ? iconButton("close", "Dismiss", unsay, "icon") : "",
   );
   setCutText(heading, bold);

@@ -13,7 +13,7 @@ onChange((/** @type {string} */ what, /** @type {{what: string, request: number,
     recentPresetRows.unshift(row);
     recentPresetRows.splice(RECENT_PRESET_ROWS_MAX);
     if (row.request === presetTab.report?.request) {
-      presetTab.report.lines = row.lines;
+      presetTab.report.lines = correctedLines(presetTab.report.lines, row);
     }
   }
 });
@@ -34,7 +34,7 @@ async function runOpenPreset(isPreview) {
       time,
       request: answer.request,
       earlierUndo: undoRequestOf(presetTab.report),
-      lines: recentPresetRows.find((row) => row.request === answer.request)?.lines ?? answer.results,
+      lines: correctedLines(answer.results, recentPresetRows.find((row) => row.request === answer.request)),
     };
     unsay();
   }

@@ -41,16 +41,14 @@ function presetReportView() {
     const groups = groupBy(judged, (/** @type {JudgedResult} */ line) =>
       JSON.stringify([line.text, isTuning(line) && line.screen, line.set ?? line.source, wallSuffix(line)]),
     );
-    const title = isPreview
-      ? "Preview: nothing was switched"
-      : lines.some(refusalText)
-        ? failureHeading(lines)
-        : (skippedHeading(lines) ?? "Done");
+    const { bold, severity } = isPreview
+      ? { bold: "Preview: nothing was switched", severity: "good" }
+      : outcomeOf({ lines, title: "Done" });
     setParts(table.body, JSON.stringify(judged), () => [...groups.values()].map(createRow));
     setNotice(
       notice,
-      !isPreview && ["bad", "waiting"].includes(judged[0]?.severity) ? "amber" : "info",
-      title,
+      severity === "good" ? "info" : "amber",
+      bold,
       `${presetCountsText(judged)}.` + (isPreview ? "" : ` Run at ${timeText(time, true)}.`),
     );
   }
