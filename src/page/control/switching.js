@@ -1,6 +1,7 @@
 // switching.js - switches, salvos and undo, and their answers in words. Each resolves to the server's answer.
 
-// The request that the toast is about: {request, title, lines, said, isUndo, mayUndo}.
+// The request that the toast is about: {request, title, lines, said, isUndo, mayUndo, faults}.
+// `faults` has the code that the page last saw for each device that its lines blame.
 let lastSwitch = {};
 // For each call under way, the rows of the log by request: the stream can be quicker than the answer.
 const earlyRows = new Set();
@@ -190,8 +191,10 @@ async function sendSwitch(path, body, said, title) {
   } else {
     model.me.may_undo = answer.may_undo;
     if (frame.said === said || answer.results.some(refusalText)) {
-      lastSwitch = { request: answer.request, title, lines: correctedLines(answer.results, rows.get(answer.request)), isUndo, mayUndo: answer.may_undo && !isUndo };
+      lastSwitch = { request: answer.request, title, lines: correctedLines(answer.results, rows.get(answer.request)), isUndo,
+        mayUndo: answer.may_undo && !isUndo, faults: new Map() };
       lastSwitch.said = reportOutcome(lastSwitch);
+      followFaults();
     }
   }
   wantRender();
@@ -209,7 +212,27 @@ function correctedLines(lines, row) {
   });
 }
 
+// A message ends with its faults, unless it has a refusal too. The stream can be behind the answer,
+// so a fault has ended only if the page has seen it.
+function followFaults() {
+  const codeOf = (id) => (model.screens.get(id) ?? model.sources.get(id))?.verdict?.code;
+  const seen = lastSwitch.faults;
+  const faulty = lastSwitch.lines.filter((line) => isApplied(line) && line.verdict);
+  const ended = faulty.filter(({ verdict: { node } }) => seen.get(node) && seen.get(node) !== codeOf(node));
+  faulty.forEach(({ verdict: { node } }) => seen.set(node, codeOf(node)));
+  if (ended.length > 0) {
+    lastSwitch.lines = lastSwitch.lines.map((line) => ended.includes(line) ? { ...line, verdict: null } : line);
+    unsay();
+    if (outcomeOf(lastSwitch).severity === "bad") {
+      lastSwitch.said = reportOutcome(lastSwitch);
+    }
+  }
+}
+
 onChange((what, row) => {
+  if (["state", "screen", "source"].includes(what) && frame.said?.severity === "bad" && frame.said === lastSwitch.said) {
+    followFaults();
+  }
   if (what !== "switch") {
     return;
   }

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{label: string, act: () => unknown}} Offer a next step, as a button
- * @typedef {"busy" | "good" | "waiting" | "bad"} Severity "busy" stays until it is replaced, and "bad" until it is dismissed
+ * @typedef {"busy" | "good" | "waiting" | "bad"} Severity "busy" stays until it is replaced, and "bad" until it is dismissed or its fault ends
  * @typedef {{bold: string, text?: string, severity?: Severity, offers: Offer[]}} Answer
  */
 

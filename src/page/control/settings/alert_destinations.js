@@ -174,12 +174,18 @@ function alertDestinationsSection(reload) {
   let saved = { webhook: null, mail: null, heartbeat: null, fixed: [] };
   /** @type {{severity: "info" | "amber", title: string, text?: string, isRunning?: boolean} | null} */
   let lastTest = null;
+  /** @type {{channel: AlertChannel, destination: unknown} | null} a result is shown only while this is unchanged */
+  let tested = null;
+
+  addEventListener("hashchange", () => {
+    tested = null;
+  });
 
   /** @type {(channel: AlertChannel, verb: string, send: () => Promise<any>) => Promise<unknown>} */
   const save = (channel, verb, send) =>
     saveEdit(`${verb} ${ALERT_CHANNELS[channel].noun}.`, async () => {
       const answer = await send();
-      lastTest = answer.error || lastTest?.isRunning ? lastTest : null;
+      tested = answer.error || (lastTest?.isRunning && tested?.channel !== channel) ? tested : null;
       await reload();
       return answer;
     });
@@ -211,6 +217,7 @@ function alertDestinationsSection(reload) {
   /** @param {AlertChannel} channel */
   async function test(channel) {
     const { title } = ALERT_CHANNELS[channel];
+    tested = { channel, destination: saved[channel] };
     lastTest = {
       severity: "info",
       title: `${title}: sending a test\u2026`,
@@ -252,7 +259,7 @@ function alertDestinationsSection(reload) {
     render(destinations, problem) {
       saved = destinations;
       rows.forEach((row) => row.render(destinations, !lastTest?.isRunning));
-      if (lastTest) {
+      if (lastTest?.isRunning || (tested && isSameValue(saved[tested.channel], tested.destination))) {
         setNotice(notice, lastTest.severity, lastTest.title, lastTest.text);
       } else if (saved.mail?.user && !saved.mail.has_password) {
         setNotice(notice, "amber", "Mail has no password", "No mail is sent until you enter it under Edit.");
