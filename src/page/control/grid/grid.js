@@ -32,15 +32,31 @@
     } else if (ids.length === 0) {
       say("Not switched", `${row.name}: ${(!areTooMany(row.screens, source) && row.screens.map((one) => misfitText(one, source)).find(Boolean)) || "switch its USB ports individually"}.`, "bad");
     } else if (view.hold.checked) {
-      const isHeld = ids.every((id) => held.get(id) === source);
-      ids.forEach((id) => isHeld ? held.delete(id) : held.set(id, source));
-      unsay();
-      if (!isHeld && unable.length > 0) {
-        say(idleWords()[0], `${screensText(unable)}: ${refusalText({ screen: unable[0], source, outcome: playObstacle(model.screens.get(unable[0]), source) })}, not queued`, "waiting");
-      }
+      hold(ids, unable, source);
     } else {
       // The result names the screens that are left out.
       switchLines([...ids, ...unable].map((screen) => ({ screen, source })));
+    }
+  }
+
+  // The lock that would refuse a switch of this screen. A joined wall switches whole or not at all.
+  function lockOn(id) {
+    const wall = wallOf(id);
+    return (wall && isOneTile(wall) ? wallScreens(wall) : [model.screens.get(id)]).find(lockedOut)?.lock;
+  }
+
+  // A second press takes the screens out of the queue.
+  function hold(ids, unable, source) {
+    const free = ids.filter((id) => !lockOn(id));
+    const isHeld = free.length > 0 && free.every((id) => held.get(id) === source);
+    const leftOut = [...ids.filter(lockOn), ...unable].map((screen) => ({ screen }));
+    const reasonOf = ({ screen }) => misfitText(model.screens.get(screen), source) ?? "locked by " + lockText(lockOn(screen));
+    ids.forEach((id) => isHeld || lockOn(id) ? held.delete(id) : held.set(id, source));
+    unsay();
+    if (free.length === 0) {
+      say("Not queued", linesText(leftOut, reasonOf), "waiting");
+    } else if (!isHeld && leftOut.length > 0) {
+      say(idleWords()[0], linesText(leftOut, (line) => reasonOf(line) + ", not queued"), "waiting");
     }
   }
 
@@ -118,7 +134,7 @@
   function key(event) {
     if (event.key === "Escape") {
       dropHeld();
-    } else if ((event.ctrlKey || event.metaKey) && event.key === "z" && mayUndo() && !event.repeat) {
+    } else if ((event.ctrlKey || event.metaKey) && event.key === "z" && held.size === 0 && mayUndo() && !event.repeat) {
       undo();
     }
   }
@@ -243,6 +259,7 @@
     setHint(idleWords().join(". ").replaceAll("\n", "; "));
     setUsable(view.send, maySwitch() && held.size > 0);
     setUsable(view.undo, mayUndo());
+    setStyle(view.undo, "visibility", held.size > 0 ? "hidden" : ""); // it would seem to take back a queued change
   }
 
   function build(root, head) {
@@ -257,5 +274,5 @@
   }
 
   addEventListener("beforeunload", (event) => held.size > 0 && event.preventDefault());
-  addTab({ id: "grid", title: "Grid", build, render, key, hide: dropHeld });
+  addTab({ id: "grid", title: "Grid", build, render, key });
 }
