@@ -210,7 +210,7 @@ function showFormError(dialog, { text, field: member, detail, prompt }) {
 function openDialog(title, parts, action, submit, className = "primary") {
   const dialog = make("dialog", "card form-dialog");
   const problem = make("p", "form-problem");
-  const confirm = make("button", "button " + className, action);
+  const confirm = Object.assign(button(action, () => {}, className), { type: "submit" });
   const form = nest(make("form"), make("h2", "", title), nest(make("div", "form-parts"), ...parts), problem,
     buttonRow(button(action ? "Cancel" : "Done", () => dialog.close()), action ? confirm : ""));
   problem.setAttribute("role", "alert");
@@ -219,8 +219,7 @@ function openDialog(title, parts, action, submit, className = "primary") {
   dialog.addEventListener("keydown", (event) => event.stopPropagation()); // the tab behind it has keys of its own
   form.addEventListener("submit", async (event) => {
     event.preventDefault();
-    if (action && !confirm.hasAttribute("aria-disabled")) {
-      guardControl(confirm);
+    if (action) {
       setUsable(confirm, false);
       setText(problem, "");
       const answer = await submit();

@@ -84,17 +84,22 @@ function acceptPress(element, event) {
  */
 const repeating = (element) => Object.assign(element, { repeats: true });
 
+// A held Enter is one press, on any control.
+addEventListener("keydown", (event) => {
+  if (event.repeat && event.key === "Enter" && !event.target.repeats && !event.target.matches("textarea")) {
+    event.preventDefault();
+    event.stopPropagation();
+  }
+}, true);
+
 function onPressOf(element, onPress) {
   element.type = "button";
-  element.addEventListener("keydown", (event) => {
-    if (event.repeat && event.key === "Enter" && !element.repeats) {
-      event.preventDefault();
-    }
-  });
   element.addEventListener("click", (event) => {
     if (element.getAttribute("aria-disabled") !== "true" && (element.repeats || acceptPress(element, event))) {
       onPress(event);
       wantRender();
+    } else {
+      event.preventDefault(); // a submit button would still submit
     }
   });
   return element;

@@ -120,9 +120,7 @@
     if (goal) {
       within(within(rows, goal[0]).cells, goal[1]).focus();
     } else if (event.key === "Enter") {
-      if (!event.repeat) {
-        activate(cell);
-      }
+      activate(cell);
     } else if (event.key === " ") {
       fold(cell);
     } else {
