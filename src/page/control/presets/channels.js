@@ -27,9 +27,11 @@ function editPresetChannels() {
     ),
   });
   const editsOf = trackEdits(read, preset, { channels: preset.channels });
+  const dropped = Object.keys(preset.channels).filter((id) => !hasTuner(model.sources.get(id)));
+  const loss = `Saving deletes the channel of each source that has no tuner now: ${fewText(dropped.map(sourceName))}.`;
   openDialog(
     "TV channels",
-    [make("p", "quiet", "A channel changes on every screen that shows its source."), ...fields.map(({ root }) => root)],
+    [make("p", "quiet", "A channel changes on every screen that shows its source."), dropped.length > 0 ? make("p", "form-warning", loss) : "", ...fields.map(({ root }) => root)],
     "Save",
     () => editPreset("The change takes effect when you run the preset.", editsOf, chosen),
   );

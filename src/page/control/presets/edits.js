@@ -41,6 +41,20 @@ function editPreset(text, change, chosen = presetTab.chosen) {
   return saveEdit(text, () => changeRecord(pathOf("salvos", chosen.name), change));
 }
 
+/** @param {Line} line */
+const hasKnownDevices = ({ screen, source }) =>
+  (namesSeveral(screen) || model.screens.has(screen)) && (!source || model.sources.has(source));
+
+/**
+ * For a dialog that calls editPresetLines.
+ * @param {PresetRow | null} row the one that the dialog replaces or removes
+ */
+function droppedLinesWarning(row) {
+  const dropped = splitWallLines(openPreset().lines).filter((line) => !hasKnownDevices(line) && !isInPresetRow(line, row));
+  const text = `This also deletes ${count(dropped.length, "line")} with a removed screen or source.`;
+  return dropped.length > 0 ? [make("p", "form-warning", text)] : [];
+}
+
 /**
  * The server saves no line of a device that it has forgotten, so those go too.
  * @param {string} text
@@ -48,13 +62,11 @@ function editPreset(text, change, chosen = presetTab.chosen) {
  * @param {{name?: string}} [chosen]
  */
 function editPresetLines(text, change, chosen) {
-  const exists = (/** @type {Line} */ { screen, source }) =>
-    (namesSeveral(screen) || model.screens.has(screen)) && (!source || model.sources.has(source));
   return editPreset(
     text,
     ({ lines }) => {
       const changed = change(splitWallLines(lines));
-      return Array.isArray(changed) ? { lines: changed.filter(exists) } : changed;
+      return Array.isArray(changed) ? { lines: changed.filter(hasKnownDevices) } : changed;
     },
     chosen,
   );
@@ -99,7 +111,7 @@ function changePresetRow(row) {
   /** @type {(lines: Line[], others: Line[]) => Line[]} */
   const without = (lines, others) =>
     lines.filter((line) => !others.some((other) => other.screen === line.screen && actionOf(other) === actionOf(line)));
-  askForLine(row ? row.title : "Add screens", [], row, (ids, target) =>
+  askForLine(row ? row.title : "Add screens", droppedLinesWarning(row), row, (ids, target) =>
     editPresetLines(
       "The change takes effect when you run the preset.",
       (lines) => {
@@ -151,33 +163,7 @@ function askToRemovePresetRow(row, next) {
     dialog.onclose = () => answer.error || next.focus();
     return answer;
   };
-  const dialog = openDialog(`Remove ${row.title}?`, [make("p", "", text)], "Remove", remove, "danger");
-}
-
-function updatePresetFromCurrent() {
-  const preset = openPreset();
-  const fields = currentStateFields(
-    presetScreens(preset),
-    preset.lines.some((line) => line.set),
-    hasChannels(preset),
-  );
-  const { chosen } = presetTab;
-  let seen = preset;
-  /** @type {(current: Preset, body: object) => object} */
-  const change = (current, body) => {
-    const isAsSeen = isSameValue([current.lines, current.channels], [seen.lines, seen.channels]);
-    seen = current;
-    return isAsSeen ? body : conflictError("this preset");
-  };
-  openDialog(
-    `Update ${nameText(preset.name)} from current`,
-    [make("p", "quiet", "Replaces this preset with what these screens show now, including walls."), ...fields.parts],
-    "Update",
-    () =>
-      fields.save((body, ids) =>
-        editPreset(`Updated from ${screensText(ids)}.`, (current) => change(current, body), chosen),
-      ),
-  );
+  const dialog = openDialog(`Remove ${row.title}?`, [make("p", "", text), ...droppedLinesWarning(row)], "Remove", remove, "danger");
 }
 
 function deletePreset() {
