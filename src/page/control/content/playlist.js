@@ -47,6 +47,12 @@ function runningTimeText(seconds) {
     .join(" ");
 }
 
+/**
+ * A box that has lost its playlist lists the files that it finds, and knows only their size in bytes.
+ * @param {ContentFile} file
+ */
+const isRecoveredFile = (file) => !file.width && !file.pages;
+
 class Playlist {
   /** @param {string} sourceId */
   constructor(sourceId) {

@@ -46,6 +46,7 @@ const contentTab = (() => {
       sources: segments("Sources", "pills"),
       notice: noticeBox(),
       lost: noticeBox(),
+      recovered: noticeBox(),
       gap: noticeBox(),
       end: noticeBox(),
       list: make("ol", "file-list"),
@@ -78,6 +79,7 @@ const contentTab = (() => {
       root,
       view.notice,
       view.lost,
+      view.recovered,
       view.end,
       view.gap,
       nest(make("div", "card device-card"), view.head, view.list, view.empty),
@@ -177,6 +179,13 @@ const contentTab = (() => {
       lost.length > 0 && `${count(lost.length, "file was", "files were")} lost with the old box`,
       `Upload with the same name to get order and times back: ${lost.join(", ")}`,
       { text: "Forget them", act: askToForgetLost },
+    );
+    const recovered = playlist.files.filter(isRecoveredFile).length;
+    setNotice(
+      view.recovered,
+      "amber",
+      recovered > 0 && `The playlist was lost; ${count(recovered, "file was", "files were")} recovered`,
+      "Their names, order, days and hours are gone. Set their times again, or upload the originals and remove these.",
     );
     fileTimes.renderGaps(view.gap, view.end, playlist.listing);
     renderList();
