@@ -7,7 +7,7 @@ async function signIn(body, wrong, problem = byId("sign-in-problem")) {
   noteDatabaseError(answer);
   if (answer.error) {
     const wait = `Too many attempts. Try again in ${count(Number(answer.retryAfter), "second")}.`;
-    setText(problem, { "sign-in": wrong, wait }[answer.error] || sentence(answer.field === "recovery_code" ? "Recovery code: " + answer.detail : answer.text));
+    setText(problem, { "sign-in": wrong, wait }[answer.error] || sentence(answer.text));
   } else if (model.me) {
     location.reload(); // nothing of the account before stays in the page
   } else {

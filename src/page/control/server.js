@@ -36,7 +36,7 @@ async function api(method, path, body, limitMs = CALL_LIMIT_MS, { keepalive = fa
       disconnect("signed-out");
     }
     const answer = response.headers.has("Content-Disposition") ? { file: await response.blob() } : await response.json();
-    return response.ok ? answer : { error: "server", text: response.statusText, retryAfter: response.headers.get("Retry-After"), ...answer };
+    return response.ok ? answer : withFieldLabel({ error: "server", text: response.statusText, retryAfter: response.headers.get("Retry-After"), ...answer }, body);
   } catch {
     return noAnswer();
   } finally {

@@ -172,7 +172,7 @@ function openChannelDialog(source, screens, refusal) {
       if (!check.error) {
         sendChannel(source.id, check.results[0].set.tv_channel);
       }
-      return { ...check, text: check.text?.replace("tv_channel: ", "") };
+      return check;
     },
   );
 }
