@@ -93,12 +93,16 @@ function groupProblems(faulty) {
 }
 
 /**
- * "1 source and 12 screens"
- * @param {number} sources
- * @param {number} screens
+ * "1 source, 12 screens and 2 USB ports"
+ * @param {readonly ({kind?: string} | undefined)[]} screens includes USB ports, as in the API
+ * @param {number} [sources]
  */
-const deviceCountText = (sources, screens) =>
-  [sources > 0 && count(sources, "source"), screens > 0 && count(screens, "screen")].filter(Boolean).join(" and ");
+function deviceCountText(screens, sources = 0) {
+  const ports = screens.filter((screen) => screen?.kind === "usb").length;
+  const numbers = { source: sources, screen: screens.length - ports, "USB port": ports };
+  const parts = Object.entries(numbers).flatMap(([noun, number]) => (number > 0 ? count(number, noun) : []));
+  return parts.join(", ").replace(/, ([^,]*)$/, " and $1") || "0 screens";
+}
 
 /**
  * "command line on desk" for the origin cli-desk-0123456789abcdef.

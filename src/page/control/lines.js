@@ -6,6 +6,13 @@ const isPattern = (word) => !word.startsWith(ROOM_PREFIX) && /[*?[]/.test(word);
 const namesSeveral = (word) => word.startsWith(ROOM_PREFIX) || isPattern(word);
 const capitalised = (text) => text.replace(/^[a-z]/, (first) => first.toUpperCase());
 
+// "3 screens", "1 USB port", or "4 devices" for both kinds: short enough for a heading.
+function screenCountText(ids) {
+  const screens = [...new Set(ids)].map((id) => model.screens.get(id));
+  const isMixed = new Set(screens.map((screen) => screen?.kind === "usb")).size > 1;
+  return isMixed ? count(screens.length, "device") : deviceCountText(screens);
+}
+
 // Why the server would refuse this source for this screen, or null.
 function misfitText(screen, sourceId) {
   const source = model.sources.get(sourceId);

@@ -28,14 +28,14 @@ function describeOutage({ key, id, own, affected }) {
     return { id: key, title: cutOffTitle({ own, affected }), text: deviceFaultText(own) + impact, screens };
   }
   if (own && failedSwitcherTitle(own)) {
-    const title = `${failedSwitcherTitle(own)} (${count(screens.length, "screen")})`;
+    const title = `${failedSwitcherTitle(own)} (${screenCountText(screens)})`;
     return { id: key, title, text: deviceFaultText(own) + impact, screens };
   }
   if (!own) {
     // the sources belong to other rooms
     return {
       id: key,
-      title: `Several sources (${count(screens.length, "screen")})`,
+      title: `Several sources (${screenCountText(screens)})`,
       text: faultText(affected[0]) + impact,
       screens,
     };
@@ -52,7 +52,7 @@ function describeOutage({ key, id, own, affected }) {
   const host = model.screens.has(own.box)
     ? screenName(own.box)
     : `Host of ${model.screens.has(id) ? screenName(id) : sourceName(id)}`;
-  const title = `${host} (${deviceCountText(devices.length - screens.length, screens.length)})`;
+  const title = `${host} (${deviceCountText(screens.map((/** @type {string} */ one) => model.screens.get(one)), devices.length - screens.length)})`;
   return { id: key, title, text: `Offline${sinceText(own)}. ${appliances}${advice}${impact}`, screens };
 }
 
@@ -73,7 +73,7 @@ function describeProblem(group) {
   const text = own ? deviceFaultText(own) : faultText(affected[0]);
   return {
     id: key,
-    title: sourceName(id) + (screens.length > 0 ? ` (${count(screens.length, "screen")})` : ""),
+    title: sourceName(id) + (screens.length > 0 ? ` (${screenCountText(screens)})` : ""),
     text: text + (screens.length > 0 ? `\nAffected: ${screensText(screens)}` : ""),
     screens,
     device,

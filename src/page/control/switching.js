@@ -94,7 +94,7 @@ function successHeading(lines) {
     return "Channel changed";
   }
   const changes = new Set(asked.map((line) => isSettingResult(line) ? settingsText(line.set) : lineSourceName(line)));
-  const screens = count(new Set(asked.map((line) => line.screen)).size, "screen");
+  const screens = screenCountText(asked.map((line) => line.screen));
   const isSetting = asked.every(isSettingResult);
   const change = isSetting ? capitalised([...changes].join()) : [...changes].join();
   const heading = `${change} ${/ o(n|ff)$/.test(change) ? "for" : "on"} ${screens}`;
@@ -105,7 +105,7 @@ function successHeading(lines) {
 function skippedHeading(lines) {
   const screens = [...groupBy(lines.filter((line) => !isTuning(line)), (line) => line.screen).values()];
   const reached = screens.filter((own) => !own.every(isSkipped) && !own.some((line) => isSkipped(line) && line.set?.message));
-  return reached.length < screens.length ? `${reached.length} of ${count(screens.length, "screen")}` : undefined;
+  return reached.length < screens.length ? `${reached.length} of ${screenCountText(screens.map(([line]) => line.screen))}` : undefined;
 }
 
 // For a switch that has worked, but leaves nothing to watch; otherwise undefined.
@@ -150,7 +150,8 @@ function outcomeOf({ lines, title, isUndo }) {
     return darkOutcome(dark, done);
   }
   if (failed.length + faulty.length > 0) {
-    const bold = failed.length > 0 ? failureHeading(lines, isUndo) : `${done}, but check ${count(new Set(faulty.map((line) => line.screen)).size, faulty.every(isTuning) ? "channel" : "screen")}`;
+    const ids = faulty.map((line) => line.screen);
+    const bold = failed.length > 0 ? failureHeading(lines, isUndo) : `${done}, but check ${faulty.every(isTuning) ? count(ids.length, "channel") : screenCountText(ids)}`;
     const texts = [linesText(failed, refusalText), linesText(faulty, doubtText), linesText(unseen, () => done.toLowerCase() + ", but the TV is off")];
     return { bold, text: texts.filter(Boolean).join("\n"), severity: "bad", offer: offerPower(unseen, "on") };
   }
@@ -251,14 +252,14 @@ async function switchLines(lines) {
     model.sent.set(screen, { source: previous ? model.screens.get(screen).before : source, at });
   }
   setTimeout(wantRender, ASKED_AFTER_MS + 1);
-  const said = say("Switching " + count(free.length || lines.length, "screen"), linesText(lines), "busy");
+  const said = say("Switching " + screenCountText((free.length > 0 ? free : lines).map((line) => line.screen)), linesText(lines), "busy");
   const answer = await sendSwitch("/switch", { lines: keepWalls(lines), partial: true }, said);
   free.filter((line) => model.sent.get(line.screen)?.at === at).forEach((line) => model.sent.delete(line.screen));
   return answer;
 }
 
 function sendSettings(screens, set, options = {}) {
-  const said = say("Changing " + count(screens.length, "screen"), `${screensText(screens)}: ${settingsText(set)}`, "busy");
+  const said = say("Changing " + screenCountText(screens), `${screensText(screens)}: ${settingsText(set)}`, "busy");
   return sendSwitch("/switch", { screens, set, partial: true, ...options }, said);
 }
 

@@ -10,6 +10,7 @@
   const board = make("div", "monitor-board");
   const sources = make("div", "monitor-cards");
   const screens = make("div", "monitor-cards");
+  const screensHeading = make("h2");
   const links = draw("svg", { class: "monitor-links", preserveAspectRatio: "none", "aria-hidden": "true" });
   let tabStop = null; // id of the one card that Tab reaches
 
@@ -103,6 +104,7 @@
     const [left, right] = [false, true].map((isScreen) => nodes.filter((node) => node.isScreen === isScreen));
     tabStop = kept.has(monitor.nodes.get(tabStop)) ? tabStop : nodes[0]?.id;
     setRows(sources, left, (node) => node.id, createCard, updateCard);
+    setText(screensHeading, right.some((node) => node.kind === "usb") ? "Screens and USB ports" : "Screens");
     setRows(screens, right, (node) => node.id, createCard, updateCard);
     if (board.classList.toggle("monitor-linked", Math.max(left.length, right.length) <= LINKED_MAX)) {
       renderLinks(left, right);
@@ -128,7 +130,7 @@
       tabStop = target.dataset.id;
       cards().forEach((card) => setAttribute(card, "tabindex", card === target ? 0 : -1));
     });
-    board.append(nest(make("div"), make("h2", "", "Sources"), sources), links, nest(make("div"), make("h2", "", "Screens"), screens));
+    board.append(nest(make("div"), make("h2", "", "Sources"), sources), links, nest(make("div"), screensHeading, screens));
     return nest(make("div", "card monitor-nodes"), tools, board);
   };
 }

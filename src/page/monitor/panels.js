@@ -65,7 +65,7 @@
       ID: node.id,
       Type: node.kind.toUpperCase() + (!node.isScreen ? " source" : node.kind === "usb" ? " port" : " screen"),
       Source: node.pairing && sourceTitle(node.source),
-      Screens: node.screens.map((screen) => screen.title).join(", "),
+      [node.kind === "usb" ? "USB ports" : "Screens"]: node.screens.map((screen) => screen.title).join(", "),
       Driver: node.driver_status?.detail !== node.trouble && plain(node.driver_status?.detail ?? ""),
       Media: node.media && plain(mediaText(node.media)),
       Revision: node.pairing?.version[0],
@@ -84,10 +84,11 @@
   function describeGroup({ id, own, affected, isOutage }) {
     if (isOutage && own && !isCutOff(own)) {
       const nodes = [own, ...affected];
-      const screens = nodes.filter((node) => node.isScreen).length;
-      return [failedSwitcherTitle(own) || (own.address ? "Host " + own.address : "Host of " + own.title), deviceCountText(nodes.length - screens, screens)];
+      const screens = nodes.filter((node) => node.isScreen);
+      return [failedSwitcherTitle(own) || (own.address ? "Host " + own.address : "Host of " + own.title), deviceCountText(screens, nodes.length - screens.length)];
     }
-    const impact = affected.length > 1 ? count(affected.length, isCutOff(own) ? "more node" : "screen") : affected[0]?.title;
+    const several = isCutOff(own) ? count(affected.length, "more node") : deviceCountText(affected);
+    const impact = affected.length > 1 ? several : affected[0]?.title;
     return [isCutOff(own) ? cutOffTitle({ own, affected }) : monitor.titleOf(id), impact];
   }
 

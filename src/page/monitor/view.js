@@ -45,7 +45,7 @@
     const all = {
       Status: text,
       "Nodes online": share(nodes, (node) => node.presence === "live" && node.verdict?.code !== "device-offline"),
-      "Screens active": share(nodes.filter((node) => node.source), (node) => node.look === "active"),
+      "Screens active": share(nodes.filter((node) => node.source && node.kind !== "usb"), (node) => node.look === "active"),
       "Control messages/s": monitor.state.frames.heard_per_s.toFixed(1),
     };
     setRows(sums, Object.keys(all), (name) => name, (name) => nest(make("div", "card"), make("dt", "quiet", name), make("dd")),

@@ -228,7 +228,7 @@
 
   function idleWords() {
     if (held.size > 0) {
-      return [count(held.size, "screen") + " queued: press Take", linesText(heldLines())];
+      return [screenCountText([...held.keys()]) + " queued: press Take", linesText(heldLines())];
     }
     if (pointed) {
       const { screen, screens, name } = pointed.parentNode.row;

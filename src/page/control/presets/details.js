@@ -56,7 +56,7 @@ const hasUnlistedScreens = (preset) => preset.lines.some(({ screen }) => isPatte
 
 /** @param {Preset} preset */
 const presetSizeText = (preset) =>
-  hasUnlistedScreens(preset) ? "Screens matching a pattern" : count(presetPlan(preset).targets.size, "screen");
+  hasUnlistedScreens(preset) ? "Screens matching a pattern" : screenCountText(presetScreens(preset));
 
 /**
  * @param {string} title

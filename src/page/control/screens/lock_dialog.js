@@ -97,7 +97,7 @@ async function openLockDialog() {
     held.some(lockedOut) ? labelled("Reason for unlocking (shown to the lock's owner)", reason) : "",
   ];
   openDialog(
-    free.length > 0 ? "Lock " + count(free.length, "screen") : "Unlock " + count(held.length, "screen"),
+    free.length > 0 ? "Lock " + screenCountText(free) : "Unlock " + screenCountText(idsOf(held)),
     parts,
     held.length > 0 ? "Unlock" : undefined,
     () => unlockScreens(idsOf(held), reason.value.trim()),

@@ -174,11 +174,11 @@ function updateRoom(section, room) {
   const isWhole = selection.screens.size > 0 && screensFor(room.screens).every(({ id }) => selection.screens.has(id));
   const action = isSourceFirst() && maySwitch() ? "Switch all" : isWhole ? "Deselect all" : "Select all";
   section.room = room;
-  if (hasNewInputs(section, room.title, room.screens.length, action)) {
+  if (hasNewInputs(section, room.title, deviceCountText(room.screens), action)) {
     all.findBy = room.title;
     setAttribute(section, "aria-label", room.title);
     setCutText(heading, room.title);
-    setText(size, count(room.screens.length, "screen"));
+    setText(size, deviceCountText(room.screens));
     setText(all, action);
     setAttribute(all, "aria-label", `${action} in ${room.title}`);
     setAttribute(all, "data-room", room.name ?? "");

@@ -11,7 +11,7 @@
     const send = old ? recordSaver(pathOf("rooms", old), model.rooms.get(old), () => ({ screens: picker.picked(), name: name() }))
       : () => checkedPut(pathOf("rooms", name()), { screens: picker.picked(), create: true });
     openDialog(old ? "Edit " + nameText(old) : "New room", [labelled("Name", field), hint, picker.root], "Save",
-      () => saveEdit((room) => `${nameText(room.name)} has ${count(room.screens.length, "screen")}.`, send));
+      () => saveEdit((room) => `${nameText(room.name)} has ${deviceCountText(room.screens.map((id) => model.screens.get(id)))}.`, send));
   }
 
   setupParts.push({
