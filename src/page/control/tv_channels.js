@@ -94,7 +94,10 @@ function channelKeypad(input) {
     },
     "icon",
   );
-  return nest(make("div", "channel-keys"), ...[...keys, erase].map(repeating));
+  const keypad = nest(make("div", "channel-keys"), ...[...keys, erase].map(repeating));
+  // After a click, Enter tunes. A key that was reached by Tab keeps the focus.
+  keypad.addEventListener("click", (/** @type {MouseEvent} */ { detail }) => detail > 0 && input.focus({ preventScroll: true }));
+  return keypad;
 }
 
 /**
