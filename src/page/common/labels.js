@@ -100,7 +100,7 @@ function groupProblems(faulty) {
 function deviceCountText(screens, sources = 0) {
   const ports = screens.filter((screen) => screen?.kind === "usb").length;
   const numbers = { source: sources, screen: screens.length - ports, "USB port": ports };
-  const parts = Object.entries(numbers).flatMap(([noun, number]) => (number > 0 ? count(number, noun) : []));
+  const parts = Object.entries(numbers).flatMap(([noun, number]) => (number > 0 ? [count(number, noun)] : []));
   return parts.join(", ").replace(/, ([^,]*)$/, " and $1") || "0 screens";
 }
 

@@ -9,7 +9,7 @@ const FIELD_LABELS = new Map([
   ["minutes", "Duration"],
   ["name", "Name"],
   ["old_password", "Current password"],
-  ["panel", "Device name"],
+  ["panel", "Panel name"],
   ["reason", "Reason"],
   ["salvo", "Preset"],
   ["tv_channel", "Channel"],
@@ -18,7 +18,9 @@ const FIELD_LABELS = new Map([
 
 /** @type {(value: unknown, member: string) => boolean} at any depth */
 const hasMember = (value, member) =>
-  Object.entries(value instanceof Object ? value : {}).some(([key, inner]) => key === member || hasMember(inner, member));
+  Object.entries(value instanceof Object ? value : {}).some(
+    ([key, inner]) => key === member || hasMember(inner, member),
+  );
 
 /**
  * "First day: ..." for "first_day: ...", and "Times: ..." for "changes[0].times: ...". An error can also begin with

@@ -52,7 +52,10 @@ function describeOutage({ key, id, own, affected }) {
   const host = model.screens.has(own.box)
     ? screenName(own.box)
     : `Host of ${model.screens.has(id) ? screenName(id) : sourceName(id)}`;
-  const title = `${host} (${deviceCountText(screens.map((/** @type {string} */ one) => model.screens.get(one)), devices.length - screens.length)})`;
+  const title = `${host} (${deviceCountText(
+    screens.map((/** @type {string} */ one) => model.screens.get(one)),
+    devices.length - screens.length,
+  )})`;
   return { id: key, title, text: `Offline${sinceText(own)}. ${appliances}${advice}${impact}`, screens };
 }
 

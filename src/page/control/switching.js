@@ -129,8 +129,9 @@ function idleOutcome(lines, done) {
 // An undo cannot turn a TV off whose power had never been set, because its earlier state is not known.
 function stillOnOutcome(lines) {
   const stillOn = lines.filter((line) => isApplied(line) && line.set?.power === null && line.was?.power === "on");
+  const text = [linesText(stillOn, () => "still on"), linesText(lines.filter((line) => isApplied(line) && !stillOn.includes(line)))].join("\n").trim();
   const bold = stillOn.length === 1 ? "Undone, but TV stays on" : "Undone, but TVs stay on";
-  return stillOn.length > 0 && { bold, text: screensText(stillOn.map((line) => line.screen)), severity: "waiting", offer: offerPower(stillOn, "off") };
+  return stillOn.length > 0 && { bold, text, severity: "waiting", offer: offerPower(stillOn, "off") };
 }
 
 /**
@@ -218,7 +219,7 @@ function correctedLines(lines, row) {
 function followFaults() {
   const codeOf = (id) => (model.screens.get(id) ?? model.sources.get(id))?.verdict?.code;
   const seen = lastSwitch.faults;
-  const faulty = lastSwitch.lines.filter((line) => isApplied(line) && line.verdict);
+  const faulty = lastSwitch.lines.filter((line) => line.verdict && isApplied(line));
   const ended = faulty.filter(({ verdict: { node } }) => seen.get(node) && seen.get(node) !== codeOf(node));
   faulty.forEach(({ verdict: { node } }) => seen.set(node, codeOf(node)));
   if (ended.length > 0) {
@@ -231,9 +232,6 @@ function followFaults() {
 }
 
 onChange((what, row) => {
-  if (["state", "screen", "source"].includes(what) && frame.said?.severity === "bad" && frame.said === lastSwitch.said) {
-    followFaults();
-  }
   if (what !== "switch") {
     return;
   }
@@ -243,6 +241,8 @@ onChange((what, row) => {
     lastSwitch.said = reportOutcome(lastSwitch);
   }
 });
+
+onChange(() => frame.said?.severity === "bad" && frame.said === lastSwitch.said && followFaults());
 
 // A line is {screen, source}, with a tile in a video wall, or {screen, previous: true}, with ids.
 async function switchLines(lines) {

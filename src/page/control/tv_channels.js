@@ -96,7 +96,10 @@ function channelKeypad(input) {
   );
   const keypad = nest(make("div", "channel-keys"), ...[...keys, erase].map(repeating));
   // After a click, Enter tunes. A key that was reached by Tab keeps the focus.
-  keypad.addEventListener("click", (/** @type {MouseEvent} */ { detail }) => detail > 0 && input.focus({ preventScroll: true }));
+  keypad.addEventListener(
+    "click",
+    (/** @type {MouseEvent} */ { detail }) => detail > 0 && input.focus({ preventScroll: true }),
+  );
   return keypad;
 }
 

@@ -28,7 +28,8 @@ const fileRow = (() => {
 
   /** @type {(playlist: Playlist, file: ContentFile) => void} */
   function askToRemove(playlist, file) {
-    const isLast = !file.expired && playlist.files.every(({ id, expired, paused }) => id === file.id || expired || paused);
+    const isLast =
+      !file.expired && playlist.files.every(({ id, expired, paused }) => id === file.id || expired || paused);
     const text =
       "The file will be deleted from the box." +
       (isLast ? ` ${sourceName(playlist.sourceId)} will have nothing left to play.` : "");
@@ -85,7 +86,9 @@ const fileRow = (() => {
   /** @type {(file: ContentFile) => string[]} */
   function formatOf(file) {
     if (isRecoveredFile(file)) return ["Recovered file"];
-    return file.pages ? ["PDF", count(file.pages, "page")] : [capitalised(file.kind), `${file.width} \u00d7 ${file.height}`];
+    return file.pages
+      ? ["PDF", count(file.pages, "page")]
+      : [capitalised(file.kind), `${file.width} \u00d7 ${file.height}`];
   }
 
   /** @type {(playlist: Playlist, file: ContentFile) => FileRow} */

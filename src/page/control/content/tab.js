@@ -109,7 +109,7 @@ const contentTab = (() => {
 
   function renderList() {
     const rows = [
-      ...playlist.files.map((file, index) => ({ key: file.id, index, stored: file })),
+      ...playlist.files.map((file, index) => ({ key: file.id + file.name, index, stored: file })), // recovery renames a file
       ...uploadRow.viewsOf(playlist),
     ];
     const isReadOnly = Boolean(playlist.problem) || model.status !== "live";

@@ -31,7 +31,11 @@ function editPresetChannels() {
   const loss = `Saving deletes the channel of each source that has no tuner now: ${fewText(dropped.map(sourceName))}.`;
   openDialog(
     "TV channels",
-    [make("p", "quiet", "A channel changes on every screen that shows its source."), dropped.length > 0 ? make("p", "form-warning", loss) : "", ...fields.map(({ root }) => root)],
+    [
+      make("p", "quiet", "A channel changes on every screen that shows its source."),
+      dropped.length > 0 ? make("p", "form-warning", loss) : "",
+      ...fields.map(({ root }) => root),
+    ],
     "Save",
     () => editPreset("The change takes effect when you run the preset.", editsOf, chosen),
   );

@@ -34,7 +34,10 @@ async function runOpenPreset(isPreview) {
       time,
       request: answer.request,
       earlierUndo: undoRequestOf(presetTab.report),
-      lines: correctedLines(answer.results, recentPresetRows.find((row) => row.request === answer.request)),
+      lines: correctedLines(
+        answer.results,
+        recentPresetRows.find((row) => row.request === answer.request),
+      ),
     };
     unsay();
   }

@@ -50,7 +50,9 @@ const hasKnownDevices = ({ screen, source }) =>
  * @param {PresetRow | null} row the one that the dialog replaces or removes
  */
 function droppedLinesWarning(row) {
-  const dropped = splitWallLines(openPreset().lines).filter((line) => !hasKnownDevices(line) && !isInPresetRow(line, row));
+  const dropped = splitWallLines(openPreset().lines).filter(
+    (line) => !hasKnownDevices(line) && !isInPresetRow(line, row),
+  );
   const text = `This also deletes ${count(dropped.length, "line")} with a removed screen or source.`;
   return dropped.length > 0 ? [make("p", "form-warning", text)] : [];
 }
@@ -163,7 +165,13 @@ function askToRemovePresetRow(row, next) {
     dialog.onclose = () => answer.error || next.focus();
     return answer;
   };
-  const dialog = openDialog(`Remove ${row.title}?`, [make("p", "", text), ...droppedLinesWarning(row)], "Remove", remove, "danger");
+  const dialog = openDialog(
+    `Remove ${row.title}?`,
+    [make("p", "", text), ...droppedLinesWarning(row)],
+    "Remove",
+    remove,
+    "danger",
+  );
 }
 
 function deletePreset() {

@@ -21,6 +21,18 @@ function presetSettingLines({ lines }, ids, isWanted) {
   });
 }
 
+/**
+ * A tuner that is offline or in standby has no channel to record.
+ * @param {Preset} preset
+ */
+function unknownChannelsText({ channels }) {
+  const isKnown = (/** @type {Tuned} */ tuned) => tuned?.channel && !tuned.standby;
+  const unknown = Object.keys(channels).filter((id) => !isKnown(model.sources.get(id)?.tuned));
+  return unknown.length > 0
+    ? `These sources are on no channel now, so the preset loses theirs: ${fewText(unknown.map(sourceName))}.`
+    : "";
+}
+
 function updatePresetFromCurrent() {
   const preset = openPreset();
   const hasRecordedSettings = preset.lines.some((line) => Object.keys(line.set ?? {}).some(isRecordedSetting));
@@ -46,27 +58,42 @@ function updatePresetFromCurrent() {
     }
     const expected = body.settings ? presetSettingLines(preset, ids, () => true) : kept;
     const edits = [body, { lines: linesWith(expected, ids, { current: true }) }];
-    return unlessItBreaks(edits.map((one) => ({ method: "PUT", path, body: one })), async () => {
-      const recorded = await api("PUT", path, body);
-      if (recorded.error) {
-        return recorded;
-      }
-      seen = recorded;
-      const answer = await api("PUT", path, { lines: mergeLines([...recorded.lines, ...kept]), expect: { lines: recorded.lines } });
-      return answer.error
-        ? pageError(`the sources were saved, but not the other settings (${answer.text}); press Update again`)
-        : { ...answer, notes: recorded.notes };
-    });
+    return unlessItBreaks(
+      edits.map((one) => ({ method: "PUT", path, body: one })),
+      async () => {
+        const recorded = await api("PUT", path, body);
+        if (recorded.error) {
+          return recorded;
+        }
+        seen = recorded;
+        const answer = await api("PUT", path, {
+          lines: mergeLines([...recorded.lines, ...kept]),
+          expect: { lines: recorded.lines },
+        });
+        return answer.error
+          ? pageError(`the sources were saved, but not the other settings (${answer.text}); press Update again`)
+          : { ...answer, notes: recorded.notes };
+      },
+    );
   }
 
   const text =
     "Replaces this preset's sources with what these screens show now, including walls. " +
     "Their messages and captions are kept. Whatever is not ticked is removed from the preset.";
-  openDialog(`Update ${nameText(preset.name)} from current`, [make("p", "quiet", text), ...fields.parts], "Update", () =>
-    fields.save((body, ids) =>
-      saveEdit(`Updated from ${screensText(ids)}.`, () =>
-        changeRecord(pathOf("salvos", chosen.name), (current) => change(current, body), undefined, (path, all) => record(path, all, ids)),
+  openDialog(
+    `Update ${nameText(preset.name)} from current`,
+    [make("p", "quiet", text), make("p", "form-warning", unknownChannelsText(preset)), ...fields.parts],
+    "Update",
+    () =>
+      fields.save((body, ids) =>
+        saveEdit(`Updated from ${screensText(ids)}.`, () =>
+          changeRecord(
+            pathOf("salvos", chosen.name),
+            (current) => change(current, body),
+            undefined,
+            (path, all) => record(path, all, ids),
+          ),
+        ),
       ),
-    ),
   );
 }

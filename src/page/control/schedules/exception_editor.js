@@ -177,7 +177,13 @@ function exceptionRunFields({ schedules }) {
 function confirmDeleteException({ date, name }) {
   openDialog(
     `Delete ${nameText(name)}?`,
-    [make("p", "", `The schedules will run as usual on ${localTimeText(date)}.`)],
+    [
+      make(
+        "p",
+        "",
+        `Its skipped, moved and extra runs are deleted. The schedules will run as usual on ${localTimeText(date)}.`,
+      ),
+    ],
     "Delete",
     () => saveEdit(`Deleted ${nameText(name)}.`, () => api("DELETE", pathOf("exceptions", date))),
     "danger",
