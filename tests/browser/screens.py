@@ -186,7 +186,7 @@ def test_two_people_share_the_screens(lab):
         anna.does(satellite(3), answer="8 of 10 switched Bar TV 1-2: locked by Marc until HH:MM")
         venue.control.switch(["bar-tv-7"], "satellite-2")
         anna.wait_text(tv(7), "Satellite 2")
-        anna.does("Undo", answer="7 of 8 switched Bar TV 7: overridden by a later switch to Satellite 2")
+        anna.does("Undo", answer="7 of 8 undone Bar TV 7: overridden by a later switch to Satellite 2")
         wait_shown(venue, "satellite-1", *BAR[:6], *BAR[7:])
         anna.select("room:Terrace")
         anna.press("Lock")

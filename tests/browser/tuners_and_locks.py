@@ -101,9 +101,11 @@ def check_recording(venue, anna):
     anna.press("Update")
     anna.wait_text("dialog", "has changed this preset")
     equal(venue.control.call("GET", "/salvos/Match")["channels"], {"sky": "209"}, "the other manager's channel")
+    anna.wait_text("dialog", "on no channel now, so the preset loses theirs: Sky.")
     anna.press("Save anyway")
-    anna.wait_text("dialog", "Match (in part, for")
+    anna.wait_text("dialog", "Match (for 1 of 4 screens)")
     anna.does("[aria-label='Save this change?'] .danger", answer="No channel was saved for Sky, which is in standby")
+    anna.wait_text(".listing", "Captions on")
 
 
 def test_the_page_says_what_nobody_will_see(lab):

@@ -15,6 +15,7 @@ import urllib.parse
 
 import agent
 import layout_audit
+import member_audit
 import text_audit
 from browser import KEYS, Browser, BrowserError
 from case import Failure, equal
@@ -122,13 +123,15 @@ class Venue:
 
     @contextlib.contextmanager
     def page(self, account="Anna", role="operator", rooms=None, size=SIZES[0], first_visit=False, is_full=False, host=None):
-        """Signed in and live; "admin" by the single-use link. At the end no script has failed, and no other server was asked."""
+        """Signed in and live; "admin" by the single-use link. At the end no script has failed, no other server was asked,
+        and no error has begun with a member of the API."""
         if account == "admin" and not first_visit:
             self.put("accounts", "admin", role="admin")
         link = self.control.call("POST", "/link", {})["link"] if account == "admin" else self.control.link(account, role, rooms)
         with Person(self.lab, host or self.control.host, *size, is_full=is_full) as person:
             person.home = link.split("#")[0]
             person.devtools("Security.setIgnoreCertificateErrors", ignore=True)
+            member_audit.watch(person)
             person.open(link)
             person.wait_status("live")
             yield person
