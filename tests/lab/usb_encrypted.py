@@ -259,3 +259,21 @@ def test_a_crashed_computer_frees_its_device(building):
 
 def test_a_firewall_is_named(building):
     usb_port.test_a_firewall_that_drops_the_port_is_named(building, **ENCRYPTED)
+
+
+def test_a_device_that_is_replugged_while_its_port_is_offline_can_be_moved(building):
+    desk = building.desk
+    _, seat = usb_port.paired(building, SERIAL_ID, **ENCRYPTED)
+    second = usb.importer(building, building.attic, "second").start()
+    second.wait_hears("devices")
+    building.screen.cable(False)
+    desk.unplug("2")
+    desk.wait_for("it is gone", f"test ! -e /sys/bus/usb/devices/{SERIAL_ID}")
+    desk.plug("2", SERIAL)
+    usb.wait_status(desk, SERIAL_ID, 1)
+    second.pair("devices", wait="applied")
+    second.wait_state("active", usb_port.LONG_S)
+    usb.wait_ports(building.attic, 1)
+    seat.unpair()
+    building.screen.cable(True)
+    second.unpair()
