@@ -198,7 +198,7 @@ static void on_link_ended(void *owner, struct yk_link *link, enum yk_link_end en
     struct computer *self = owner;
 
     if (link == self->handshake) {
-        fail(self, yk_link_end_text(end));
+        fail(self, YK_LINK_FAILURE(link, end));
     }
 }
 

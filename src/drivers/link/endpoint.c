@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/connect.h"
+#include "base/interface.h"
 #include "base/members.h"
 
 bool yk_usbip_host_is_valid(const char *text)
@@ -99,9 +100,34 @@ struct yk_link *yk_link_connect(struct yk_links *links, const struct yk_driver_e
     }
     network = yk_connect(&address, NULL, NULL);
     if (network < 0) {
-        yk_refuse(why, YK_EXIT_CONFIG, "cannot connect: %s; check this host's network",
-                  strerror(errno));
+        yk_refuse(why, YK_EXIT_CONFIG, "cannot connect: %s", strerror(errno));
+        if (!yk_link_add_subnet_advice(why->text, sizeof why->text, host)) {
+            yk_append(why->text, sizeof why->text, "; ", "check this host's network");
+        }
         return NULL;
     }
     return yk_link_start(links, network, host, ours.auth, &request, why);
+}
+
+bool yk_link_add_subnet_advice(char *text, size_t size, const char *host)
+{
+    if (yk_address_is_in_subnet((struct in_addr){inet_addr(host)})) {
+        return false;
+    }
+    yk_append(
+        text, size, "; ",
+        "that address is in another subnet: if the source's host has several, set driver.host "
+        "there, or else check the routes and firewalls");
+    return true;
+}
+
+const char *yk_link_failure(char out[YK_REFUSAL_MAX], const struct yk_link *link,
+                            enum yk_link_end end)
+{
+    snprintf(out, YK_REFUSAL_MAX, "no answer");
+    if ((end == YK_LINK_UNREACHABLE || end == YK_LINK_STALLED) &&
+        yk_link_add_subnet_advice(out, YK_REFUSAL_MAX, link->address)) {
+        return out;
+    }
+    return yk_link_end_text(end);
 }

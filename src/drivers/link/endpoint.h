@@ -27,3 +27,10 @@ bool yk_link_endpoint_read(struct yk_link_endpoint *endpoint, const struct yk_js
 struct yk_link *yk_link_connect(struct yk_links *links, const struct yk_driver_env *env,
                                 const char *host, uint16_t port, const char *busid,
                                 struct yk_refusal *why);
+/* Appends advice to the text about a source at `host` that could not be reached, if that address is
+ * outside this host's subnets. Returns false if it is inside. */
+bool yk_link_add_subnet_advice(char *text, size_t size, const char *host);
+/* Why a link from yk_link_connect has ended before it was established. */
+const char *yk_link_failure(char out[YK_REFUSAL_MAX], const struct yk_link *link,
+                            enum yk_link_end end);
+#define YK_LINK_FAILURE(link, end) yk_link_failure((char[YK_REFUSAL_MAX]){0}, (link), (end))

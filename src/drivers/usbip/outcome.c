@@ -3,8 +3,10 @@
 #include <stdio.h>
 
 #include "base/escape.h"
+#include "drivers/link/endpoint.h"
 
 #define LAST_LINE_MAX 120
+#define NOT_CONNECTED "tcp connect"
 
 /* What the tool prints, and what it means for an operator. "%s" stands for the producer,
  * "host:port". */
@@ -21,7 +23,7 @@ static const struct hint {
      "is not exported at %s; plug it in there, or bind it to usbip-host"},
     {"error state", false, "is in an error state at %s; run usbip unbind and bind on the source"},
     {"version mismatch", false, "is unavailable: the service at %s is not usbipd; check the port"},
-    {"tcp connect", false,
+    {NOT_CONNECTED, false,
      "is unavailable: no connection to %s; check usbipd and the firewall on that host"},
     {"not found for kernel", false,
      "from %s cannot be imported: this host has no usbip for its kernel; run apt install "
@@ -76,10 +78,13 @@ void yk_usbip_outcome_unanswered(struct yk_usbip_outcome *outcome,
                                  const struct yk_usbip_target *target)
 {
     *outcome = (struct yk_usbip_outcome){.unanswered = true};
-    snprintf(outcome->text, sizeof outcome->text,
-             "no answer from %s:%u; if the source is online, a firewall blocks it: allow TCP port "
-             "%u from this host",
-             target->host, target->port, target->port);
+    yk_append(outcome->text, sizeof outcome->text, "", "no answer from %s:%u", target->host,
+              target->port);
+    if (!yk_link_add_subnet_advice(outcome->text, sizeof outcome->text, target->host)) {
+        yk_append(outcome->text, sizeof outcome->text, "; ",
+                  "if the source is online, a firewall blocks it: allow TCP port %u from this host",
+                  target->port);
+    }
 }
 
 void yk_usbip_outcome_read(struct yk_usbip_outcome *outcome, const struct yk_usbip_end *end,
@@ -94,6 +99,9 @@ void yk_usbip_outcome_read(struct yk_usbip_outcome *outcome, const struct yk_usb
     case YK_PROCESS_EXITED:
         if (end->number != 0) {
             read_refusal(outcome, end->output, busid, peer);
+            if (contains(end->output, NOT_CONNECTED)) {
+                yk_link_add_subnet_advice(outcome->text, sizeof outcome->text, target->host);
+            }
         } else {
             snprintf(outcome->text, sizeof outcome->text,
                      "%s from %s was imported but disconnected immediately; check the kernel log",

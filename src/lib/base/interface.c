@@ -218,6 +218,40 @@ _Bool yk_interface_in(struct in_addr network, unsigned prefix, char name[IF_NAME
     return found;
 }
 
+_Bool yk_address_is_in_subnet(struct in_addr address)
+{
+    struct ifaddrs *list;
+    _Bool found = 0;
+
+    if (getifaddrs(&list) != 0) {
+        return 1;
+    }
+    for (const struct ifaddrs *entry = list; entry != NULL && !found; entry = entry->ifa_next) {
+        found = is_ipv4(entry) &&
+                (ntohl(address_of(entry).s_addr ^ address.s_addr) & mask_of(entry)) == 0;
+    }
+    freeifaddrs(list);
+    return found;
+}
+
+struct yk_interface_addresses yk_interface_addresses(const char *name)
+{
+    struct yk_interface_addresses found = {0};
+    struct ifaddrs *list;
+
+    if (getifaddrs(&list) != 0) {
+        return found;
+    }
+    for (const struct ifaddrs *entry = list; entry != NULL; entry = entry->ifa_next) {
+        if (is_ipv4(entry) && is_on(entry, name) &&
+            found.count < sizeof found.list / sizeof *found.list) {
+            found.list[found.count++] = address_of(entry);
+        }
+    }
+    freeifaddrs(list);
+    return found;
+}
+
 /* The kernel's route to a group. */
 struct route {
     int ifindex;

@@ -37,6 +37,7 @@ static void collect_answers(struct yk_usbip_host_watch *watch)
 
         getsockopt(event.data.fd, SOL_SOCKET, SO_ERROR, &error, &size);
         if (error == 0 || error == ECONNREFUSED || error == ECONNRESET) {
+            watch->answered_at = uv_hrtime();
             forget_probes(watch);
         }
         for (size_t i = 0; i < watch->count; i++) {
@@ -134,6 +135,7 @@ void yk_usbip_host_watch_set(struct yk_usbip_host_watch *watch,
         return;
     }
     watch->address = address;
+    watch->answered_at = 0;
     forget_probes(watch);
     if (address.sin_family == AF_INET) {
         uv_poll_start(&watch->poll, UV_READABLE, on_answer);

@@ -17,6 +17,7 @@ struct yk_usbip_host_watch {
     void *owner;
     void (*unreachable)(void *owner); /* called from the loop when is_unreachable becomes true */
     bool is_unreachable;
+    yk_time answered_at;        /* 0: never */
     struct sockaddr_in address; /* all zero: nothing is watched */
     int epoll;                  /* of the probes */
     uv_poll_t poll;

@@ -7,6 +7,7 @@
 #include "drivers/usbip/media.h"
 #include "drivers/usbip/mounts.h"
 #include "drivers/usbip/port/flush.h"
+#include "drivers/usbip/port/origin.h"
 #include "drivers/usbip/seen.h"
 
 /* A complete set, and as many that need recovery. */
@@ -45,7 +46,9 @@ struct yk_usbip_entry {
         bool cleared; /* its record was removed after the port was free */
         /* Must be released although it is wanted: dead, broken, or cut off. */
         bool is_invalid;
-        bool is_cut_off; /* its source's host is unreachable */
+        bool is_cut_off;  /* its source's host is unreachable, or `is_stranded` */
+        bool is_stranded; /* its source answers only to this host's new address */
+        struct yk_usbip_origin origin;
         enum yk_usbip_flush flush;
         yk_time flush_since;
         int flush_error;                     /* errno */

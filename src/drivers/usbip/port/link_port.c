@@ -118,7 +118,7 @@ static void on_ended(void *owner, struct yk_link *link, enum yk_link_end end)
     struct yk_link_port *port = owner;
 
     if (link == port->attaching) {
-        finish(port, yk_link_end_text(end),
+        finish(port, YK_LINK_FAILURE(link, end),
                end == YK_LINK_NOT_LISTENING || end == YK_LINK_PEER_CLOSED);
     } else if (end != YK_LINK_RELEASED && end != YK_LINK_PEER_CLOSED) {
         snprintf(port->loss, sizeof port->loss, "%s from %s: %s", link->request.busid,

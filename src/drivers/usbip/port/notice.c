@@ -27,7 +27,9 @@ void yk_usbip_conclude_flush(struct yk_usbip_reconciler *reconciler, struct yk_u
     const char *mount = entry->now.mount;
     char cause[64] = "";
 
-    if (entry->now.flush == YK_USBIP_FLUSHING && entry->now.is_cut_off) {
+    if (entry->now.flush == YK_USBIP_FLUSHING && entry->now.is_stranded) {
+        snprintf(cause, sizeof cause, "this host's address has changed");
+    } else if (entry->now.flush == YK_USBIP_FLUSHING && entry->now.is_cut_off) {
         snprintf(cause, sizeof cause, "host %.15s is unreachable", entry->target.host);
     } else if (entry->now.flush == YK_USBIP_FLUSHING) {
         snprintf(cause, sizeof cause, "timed out after %u s",

@@ -55,8 +55,12 @@ bool yk_usbip_step_release(struct yk_usbip_reconciler *reconciler, const struct 
         if (!yk_usbip_is_imported(entry)) {
             continue;
         }
-        /* Only the detach makes the kernel release the keys that are held down. */
-        if (entry->now.is_cut_off && port != NULL && port->has_hid) {
+        if (entry->now.is_stranded) {
+            yk_usbip_drifted(reconciler, entry,
+                             "was imported from this host's former address; reattaching");
+            entry->now.is_invalid = true;
+        } else if (entry->now.is_cut_off && port != NULL && port->has_hid) {
+            /* Only the detach makes the kernel release the keys that are held down. */
             yk_usbip_drifted(reconciler, entry,
                              "is released so that no key stays down: the source's host is "
                              "unreachable");

@@ -16,7 +16,8 @@
 #define KEY_UP_MS 5000 /* the manual's limit for releasing a held key */
 #define DETACH_MS 500  /* allowed for the detach and the kernel's key-up */
 #define WAKE_AGAIN (2 * YK_SECOND)
-#define MOUNTS_AGAIN (2 * YK_SECOND) /* for the mounts that our own table lacks (mounts.h) */
+#define MOUNTS_AGAIN (2 * YK_SECOND)      /* for the mounts that our own table lacks (mounts.h) */
+#define OLD_ADDRESS_WAIT (10 * YK_SECOND) /* for its return, although there is a new one */
 _Static_assert(YK_USBIP_UNREACHABLE_MS + DETACH_MS <= KEY_UP_MS, "keys are released in time");
 
 /* Frees a port directly through sysfs. The tool refuses all ports when one is in an unexpected
@@ -110,13 +111,31 @@ static void wake(struct yk_usbip_upkeep *upkeep, struct yk_usbip_entry *entry,
     }
 }
 
-bool yk_usbip_upkeep_is_unreachable(const struct yk_usbip_upkeep *upkeep,
-                                    const struct yk_usbip_target *target)
+static bool is_watched(const struct yk_usbip_upkeep *upkeep, const struct yk_usbip_target *target)
 {
     const struct sockaddr_in *address = &upkeep->watch.address;
 
-    return upkeep->watch.is_unreachable && address->sin_port == htons(target->port) &&
+    return address->sin_port == htons(target->port) &&
            address->sin_addr.s_addr == inet_addr(target->host);
+}
+
+bool yk_usbip_upkeep_is_unreachable(const struct yk_usbip_upkeep *upkeep,
+                                    const struct yk_usbip_target *target)
+{
+    return upkeep->watch.is_unreachable && is_watched(upkeep, target);
+}
+
+/* A held key must not wait for the old address. */
+static void follow_address(struct yk_usbip_upkeep *upkeep, struct yk_usbip_entry *entry,
+                           bool has_hid)
+{
+    struct yk_usbip_origin *origin = &entry->now.origin;
+
+    yk_usbip_origin_review(origin, &entry->target, uv_hrtime());
+    if (origin->replaced_at != 0 && is_watched(upkeep, &entry->target) &&
+        upkeep->watch.answered_at > origin->replaced_at + (has_hid ? 0 : OLD_ADDRESS_WAIT)) {
+        entry->now.is_stranded = true;
+    }
 }
 
 void yk_usbip_upkeep_collect(struct yk_usbip_upkeep *upkeep)
@@ -142,6 +161,7 @@ void yk_usbip_upkeep_collect(struct yk_usbip_upkeep *upkeep)
     }
     for (size_t i = 0; i < journal->count; i++) {
         journal->entries[i].now.is_cut_off =
+            journal->entries[i].now.is_stranded ||
             yk_usbip_upkeep_is_unreachable(upkeep, &journal->entries[i].target);
     }
 }
@@ -251,7 +271,9 @@ void yk_usbip_upkeep_tend(struct yk_usbip_upkeep *upkeep, const struct yk_usbip_
         if (!yk_usbip_is_imported(entry) || yk_usbip_claim(entry, port) != YK_USBIP_OURS) {
             continue;
         }
-        if (port->has_hid || entry->now.flush == YK_USBIP_FLUSHING) {
+        follow_address(upkeep, entry, port->has_hid);
+        if (port->has_hid || entry->now.flush == YK_USBIP_FLUSHING ||
+            entry->now.origin.replaced_at != 0) {
             watched = &entry->target;
         }
         if (port->may_suspend && entry->now.asked == 0) {

@@ -47,7 +47,8 @@ void yk_usbip_upkeep_collect(struct yk_usbip_upkeep *upkeep);
 void yk_usbip_upkeep_perform(struct yk_usbip_upkeep *upkeep, const struct yk_usbip_action *action,
                              const struct yk_usbip_seen *seen);
 /* Wakes imports, notes their mounts, and chooses the host to watch: that of an import with a HID
- * interface or a running flush, or else that of `slow`, an attach that takes long (or NULL). */
+ * interface, a running flush or a replaced address, or else that of `slow`, an attach that takes
+ * long (or NULL). */
 void yk_usbip_upkeep_tend(struct yk_usbip_upkeep *upkeep, const struct yk_usbip_seen *seen,
                           const struct yk_usbip_target *slow);
 /* True when the host and port of `target` are watched and do not answer. */
