@@ -5,6 +5,7 @@ from box_sources import add, field
 from case import equal, true
 from image_host import NEW, OLD, Builder, ImageHost
 from lab import Lab
+from networks import keep
 from venue import Person, Venue
 
 PROBLEM = "dialog form > .form-problem"
@@ -61,12 +62,17 @@ def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
     with venue.page("admin") as admin:
         admin.tab("devices")
         add_a_web_page(admin, attic.box)
+        admin.run("unsay()")
         admin.tab("devices/" + attic.box.id)
         admin.wait_text(".box-panel", f"Version {OLD} Image built")
         admin.wait_text(".box-panel", f"Update key {builder.fingerprint()}")
         admin.activate("Update")
+        update_with(admin, lab, "old.update", builder.build(OLD))
+        admin.wait_text(PROBLEM, f"No box was updated, because the file's version, {OLD}, is not newer")
+        equal(admin.text(".toast[data-severity=good]"), None, "a green message")
+        keep(admin, "update-not-newer")
         update_with(admin, lab, "yoke.img", bytes(1000))
-        admin.wait_text(PROBLEM, "This is not an update")
+        admin.wait_text("dialog", "Boxes Attic Bar This is not an update")  # no state of the run before
         update_with(admin, lab, "cut.update", builder.build(features="yoke-web")[:-1])
         admin.wait_text(PROBLEM, "Stopped at Bar. The file has")
         admin.wait_text("dialog", "Attic Not updated Bar Failed")
@@ -85,6 +91,10 @@ def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
         attic.install()
         attic.boot(NEW)
         admin.wait_text("dialog", f"Attic Updated to {NEW} Bar Already has {NEW}")
+        admin.wait_answer("Done Updated 1 box")
+        admin.keys("Escape")
+        admin.activate("Update")
+        admin.wait_text("dialog", "Boxes Attic Bar Cancel")
         admin.keys("Escape")
 
         admin.activate("Factory reset")

@@ -70,12 +70,12 @@ const boxUpdates = (() => {
     );
   }
 
-  /** @type {(row: Row, file: File, version: string) => Promise<FormAnswer>} */
+  /** @type {(row: Row, file: File, version: string) => Promise<FormAnswer & {isUnchanged?: boolean}>} */
   async function updateOne(row, file, version) {
     let answer = await awaitIdle(row);
     if (answer.error || natural(row.image.version, version) >= 0) {
       setText(row.status, "Already has " + plain(row.image?.version ?? ""));
-      return answer;
+      return { ...answer, isUnchanged: true };
     }
     answer = await send(row, file);
     answer = answer.error ? answer : await awaitIdle(row);
@@ -128,25 +128,29 @@ const boxUpdates = (() => {
         ? []
         : await pagesOn(rows.filter(({ image }) => image && natural(image.version, version) < 0));
     if (pages.length > 0) {
-      rows.forEach(({ status }) => setText(status, ""));
       setHidden(dropsPages.closest("label"), false);
       return pageError(
         `this update has no web browser, so these web pages would stop working: ${pages.join(", ")}; choose the update with web pages (-web.update)`,
       );
     }
+    let updated = 0;
     for (const row of rows
       .filter(({ image }) => image)
       .sort((a, b) => Number(a.image.has_control) - Number(b.image.has_control))) {
       const answer = await updateOne(row, file, version);
       boxPanel.reload();
       if (answer.error) {
-        rows
-          .filter(({ status }) => status.textContent === "Queued")
-          .forEach(({ status }) => setText(status, "Not updated"));
         return stopAt(row, answer);
       }
+      updated += answer.isUnchanged ? 0 : 1;
     }
-    say("Update finished", "", "good");
+    if (updated === 0) {
+      const cause = rows.some(({ image }) => image)
+        ? `the file's version, ${version}, is not newer than the installed one; choose a newer file`
+        : "the file is not for Debian hosts; update them with apt";
+      return pageError("no box was updated, because " + cause);
+    }
+    say("Updated " + count(updated, "box", "boxes"), `The new version is ${version}.`, "good");
     return { keepsOpen: true };
   }
 
@@ -158,11 +162,9 @@ const boxUpdates = (() => {
     const chooser = inputOf({ type: "file", required: true, id: "update-file" });
     const rows = [...adoptedBoxes()]
       .sort((a, b) => natural(a.name, b.name))
-      .map(({ id }) => ({
-        box: id,
-        chosen: checkbox(!isBoxOffline(id)),
-        status: make("span", "quiet", isBoxOffline(id) ? "Offline" : ""),
-      }));
+      .map(({ id }) => ({ box: id, chosen: checkbox(!isBoxOffline(id)), status: make("span", "quiet") }));
+    const resetStates = () => rows.forEach(({ box, status }) => setText(status, isBoxOffline(box) ? "Offline" : ""));
+    resetStates();
     const list = checkGroup(
       "Boxes",
       ...rows.map(({ box, chosen, status }) =>
@@ -182,11 +184,15 @@ const boxUpdates = (() => {
       "Update",
       async () => {
         [running, list.disabled, chooser.disabled] = [dialog, true, true];
+        resetStates();
         const answer = await updateAll(
           rows.filter(({ chosen }) => chosen.checked),
           chooser.files[0],
           dropsPages,
         );
+        rows
+          .filter(({ status }) => status.textContent === "Queued")
+          .forEach(({ status }) => setText(status, "Not updated"));
         [running, list.disabled, chooser.disabled] = [null, false, false];
         return answer;
       },
