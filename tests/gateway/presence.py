@@ -111,6 +111,7 @@ def a_renewed_link_ends_the_picture(patio, tablet):
     tablet.wait_state("unknown-link")
     tablet.wait_colour("black")
     case.true("new link" in tablet.text("#notice"), "the remedy")
+    case.true("or its screen is offline" in tablet.text("#notice"), "the gateway cannot tell which")
     tablet.open(tablet.run("return location.href") + "x")
     tablet.wait_state("unknown-link")
     case.equal(tablet.run("advance(); return element('hint').hidden"), True, "a wrong link offers no sound")

@@ -13,7 +13,10 @@ const TURN_MS = 100;
 
 /** @type {Record<number, [PageState, string]>} by HTTP status */
 const REFUSALS = {
-  404: ["unknown-link", "This link is not active. Check the address, or ask for a new link."],
+  404: [
+    "unknown-link",
+    "This link is no longer valid, or its screen is offline. Check the address, or ask for a new link.",
+  ],
   409: ["replaced", "Another browser shows this screen now. Tap or press OK to show it here."],
   429: ["unknown-link", "Too many wrong links were tried. This page tries again by itself."],
 };
