@@ -5,11 +5,16 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-static inline bool yk_gadget_has_controller(void)
+static inline size_t yk_gadget_controller_count(void)
 {
     glob_t found = {0};
-    bool has_one = glob("/sys/class/udc/*", 0, NULL, &found) == 0;
+    size_t count = glob("/sys/class/udc/*", 0, NULL, &found) == 0 ? found.gl_pathc : 0;
 
     globfree(&found);
-    return has_one;
+    return count;
+}
+
+static inline bool yk_gadget_has_controller(void)
+{
+    return yk_gadget_controller_count() > 0;
 }
