@@ -16,6 +16,7 @@
 #include "drivers/input/settings.h"
 #include "media/audio_output.h"
 #include "media/card_sound.h"
+#include "media/desk_id.h"
 #include "media/encoder_config.h"
 #include "media/jap.h"
 
@@ -254,6 +255,31 @@ static bool check_list(const struct yk_box_form *form, struct yk_box_reply *repl
            yk_box_fail(reply, YK_BOX_INVALID, "computers", "%s", why.text);
 }
 
+/* Each computer takes one of the box's USB device ports. */
+static bool check_free_port(struct yk_box_reply *reply)
+{
+    json_t *nodes = yk_box_node_list();
+    size_t ports = yk_gadget_controller_count();
+    struct yk_box_node node;
+
+    for (size_t i = 0; i < json_array_size(nodes) && ports > 0; i++) {
+        const char *id = yk_box_text_of(json_array_get(nodes, i), "id");
+
+        if (yk_box_node_read(&node, id, &(struct yk_box_reply){0}) && node.is_gadget &&
+            --ports == 0) {
+            const json_t *picture = find(nodes, "id", yk_video_id(&node.id).text);
+
+            yk_box_fail(reply, YK_BOX_CONFLICT, NULL,
+                        "the computer \"%s\" uses this box's USB device port; remove it, or choose "
+                        "another box",
+                        yk_box_text_of(picture != NULL ? picture : node.view, "name"));
+        }
+        json_decref(node.view);
+    }
+    json_decref(nodes);
+    return ports > 0;
+}
+
 static bool resolve_computer(struct yk_box_form *form, struct yk_box_reply *reply)
 {
     struct yk_box_node source;
@@ -264,7 +290,7 @@ static bool resolve_computer(struct yk_box_form *form, struct yk_box_reply *repl
             "this box has no USB device port, so it cannot act as a keyboard; choose another box");
     }
     if (!form->picture.is_given) {
-        return resolve_capture(form, reply);
+        return resolve_capture(form, reply) && check_free_port(reply);
     }
     if (form->device.is_given || form->sound_input.is_given || form->size.is_given ||
         form->frame_rate.is_given || form->low_delay.is_given) {
@@ -277,7 +303,8 @@ static bool resolve_computer(struct yk_box_form *form, struct yk_box_reply *repl
                       strcmp(yk_box_text_of(source.view, "role"), "source") == 0);
 
     json_decref(source.view);
-    return is_source || INVALID("picture", "choose a video source that runs on this box");
+    return (is_source || INVALID("picture", "choose a video source that runs on this box")) &&
+           check_free_port(reply);
 }
 
 static bool check_power(const struct yk_box_form *form, struct yk_box_reply *reply)

@@ -231,6 +231,7 @@ static enum yk_box_node_type read_document(struct yk_box_node *node, const json_
         return YK_BOX_NODE_APPLIANCE;
     }
     if (strcmp(type, "input") == 0) {
+        node->is_gadget = strcmp(yk_box_text_of(driver, "output"), "gadget") == 0;
         return is_producer ? YK_BOX_NODE_DESK : YK_BOX_NODE_COMPUTER;
     }
     if (strcmp(type, "usbip") == 0 && !is_producer) {

@@ -23,6 +23,7 @@ struct yk_box_node {
     enum yk_box_node_type type;
     enum yk_box_node_type kept_type; /* what a kept node is restored as */
     bool is_transmitter;             /* tells the two kinds of appliance apart */
+    bool is_gadget;                  /* a computer that takes a USB device port */
     json_t *view;            /* as `describe` lists it, without secrets; the caller frees it */
     char source[YK_URL_MAX]; /* "driver.source", which may hold secrets */
     struct yk_encoder_settings input; /* as its file has them; zeroed if it has no encoder */
