@@ -58,7 +58,7 @@ def test_an_admin_adds_renews_and_removes_a_browser_screen(lab):
         admin.activate("Renew link")
         admin.press(SUBMIT)
         true(take_link(lab, admin, box) != first, "the renewed link is new")
-        admin.does("More actions for this device", "Remove", SUBMIT, answer=f"Done Removed {NAME}")
+        admin.does("More actions for this device", "Remove", SUBMIT, answer=f"Done Removed Bar {NAME}")
         true("link_sha256" not in node_files(box), "the link is deleted")
 
 

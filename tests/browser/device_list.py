@@ -170,13 +170,13 @@ def test_a_panel_numbers_links_replaces_and_removes(lab):
         admin.wait_text("[data-field=ID]", "spare")
         venue.control.switch(["spare"], "news")
         wait_shows(venue, "keys", "port")
-        for device in ("satellite", "terrace-left"):
+        for device, name in (("satellite", "Satellite"), ("terrace-left", "Terrace Left")):
             venue.agents[device].stop()
             open_device(admin, device)
             admin.wait_text(".notice", "Offline")
             admin.press(f"{PANEL} .more-menu summary")
             with dialog(admin, "Remove", ".form-dialog .danger"):
-                admin.wait_text("dialog", f"{device} will no longer be listed")
+                admin.wait_text("dialog", f"{name} will no longer be listed")
             true(device not in venue.control.devices(), f"{device} is removed")
         venue.control.switch(["bar-tv-1"], "news")
         admin.wait_text(".device-card .segments", "With problems 0")

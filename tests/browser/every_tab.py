@@ -81,7 +81,7 @@ def work_without_a_pointer(venue, admin):
     """In a narrow window, where the menu has the tabs and a panel covers its list. Screens and Grid have tests
     of their own."""
     use(admin, "Name", "End", "b", "Enter")
-    admin.wait_answer("Renamed terrace-tv-5 to TV 5b")
+    admin.wait_answer("Renamed Terrace TV 5 to TV 5b")
     admin.keys("Escape")
     admin.wait("the list again", lambda: admin.text(".device-panel") is None)
     use(admin, "Menu")

@@ -53,13 +53,13 @@ def test_an_edit_names_what_it_will_break(lab):
         admin.does(".form-dialog .danger", answer="Removed News")
         admin.wait_notice("Schedule Morning: preset Open cannot run completely (source news was removed)")
         admin.tab("salvos")
-        admin.wait_text(".listing", "news (removed)")
+        admin.wait_text(".listing", "News (removed)")
 
         venue.put("salvos", "Left", lines=[{"screen": "Lef*", "source": "satellite"}])
         open_device(admin, "terrace-left")
         write(admin, field("Name"), "Garden", "Enter")
         admin.wait_text(WARNING, "These presets will stop working: Left (completely).")
-        admin.does("Save anyway", answer="Renamed terrace-left to Garden")
+        admin.does("Save anyway", answer="Renamed Terrace Left to Garden")
 
 
 def test_dialogs_say_which_access_stays(lab):

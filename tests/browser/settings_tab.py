@@ -46,7 +46,7 @@ def test_the_first_visit_asks_once_and_the_zone_changes_open_pages(lab):
         write(admin, "New password", "my secret", "Tab", "my secre", "Enter")
         admin.wait_text("dialog", "The passwords do not match")
         admin.keys("t", "Enter")
-        admin.wait_text("dialog.recovery-sheet", "Your recovery code")
+        admin.wait_text("dialog.recovery-sheet", "Your recovery code For The <b>Crown at")
         admin.audit("the recovery code")
         admin.press("I have saved it")
         admin.wait_answer("You are set up")

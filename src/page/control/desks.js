@@ -15,7 +15,7 @@ function deskWords({ desk }) {
     return null;
   }
   const [short, devices] = desk.devices === "usb" ? ["USB", "USB devices"] : ["Keyboard", "Keyboard and mouse"];
-  const nameOf = (/** @type {string} */ id) => (model.screens.has(id) ? screenName(id) : sourceName(id));
+  const nameOf = (/** @type {string} */ id) => deviceName({ id }, "source");
   const computer = desk.computer ? nameOf(desk.computer) : "another computer";
   const holder = desk.holder ? nameOf(desk.holder) : "another desk";
   const neighbour = model.screens.get(desk.holder);

@@ -18,7 +18,7 @@ const model = {
   walls: new Map(),
   upcoming: { runs: [], missed_channels: [] },
   boxes: null, // {waiting, problem}, only for admins of all rooms
-  former: new Map(), // screens that this account saw and sees no more: an undo may name them
+  former: new Map(), // devices that this account saw and sees no more: an undo or a tile may name them
   clockOffset: 0, // seconds that the server's clock is ahead of ours
   sent: new Map(), // screen -> {source, at}: this page's switches that are not answered yet
   switchedAt: 0, // when any screen last got another source
@@ -82,7 +82,8 @@ function handleChange(what, object) {
     } else {
       model.lists = null;
     }
-    if (what === "screen" && object.gone) {
+    // Only a source that is offline can be removed. Any other has moved to a room that this account does not see.
+    if (object.gone && (what === "screen" || table.get(object.id)?.replaceable)) {
       model.former.set(object.id, table.get(object.id));
     }
     if (object.gone) {
@@ -166,6 +167,10 @@ const screenList = () => [].concat(...roomList().map((room) => room.screens));
  * @returns {Device[]}
  */
 const screensAndBoxes = () => [...new Set([...screenList(), ...model.screens.values()])];
+/** @type {(id: string) => Device | undefined} */
+const findDevice = (id) => model.screens.get(id) ?? model.sources.get(id);
+/** @type {(box: string) => Device[]} */
+const devicesOn = (box) => [...screensAndBoxes(), ...sourceList()].filter((device) => box && device.box === box);
 const sourceList = () => ordered().sources;
 const salvoList = () => ordered().salvos;
 

@@ -149,7 +149,7 @@ function sourceState(source) {
  * @param {string} sourceId
  */
 function sourceInitials(sourceId) {
-  const words = String(model.sources.get(sourceId)?.name ?? sourceId).match(/\p{L}+|\d+/gu) ?? [];
+  const words = String(model.sources.get(sourceId)?.name ?? "").match(/\p{L}+|\d+/gu) ?? [];
   const number = words
     .slice(1)
     .filter((word) => /^\d{1,3}$/.test(word))

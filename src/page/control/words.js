@@ -2,6 +2,8 @@
 
 const DAY_S = 86400;
 const NAMES_MAX = 8; // of one room in one sentence
+const GENERATED_ID = /^box-(?=[a-z]{0,7}\d)[0-9a-z]{8}\b/; // as in base/box_id.c
+const HIDDEN_SOURCE = "A source of another room";
 
 // Hue, saturation, lightness. White text is readable on each, and neighbours differ. Red, amber and grey are for states.
 const SOURCE_COLOURS = [[145, 60, 32], [208, 78, 42], [182, 80, 28], [266, 70, 57], [315, 58, 47], [85, 68, 29], [234, 68, 58], [196, 85, 26]];
@@ -49,21 +51,36 @@ function timeText(unixSeconds, withSeconds) {
 
 // ---- names
 
-function sourceName(id) {
-  return id === null ? "No source" : nameText(model.sources.get(id)?.name ?? id);
+/**
+ * What the page calls a device, also one that is gone or hidden. It uses only names that the server has sent to this account.
+ * @param {{id: string, name?: string}} node `name` is for a node that the server does not list; a box knows only its first name
+ * @param {"device" | "screen" | "source"} [role]
+ * @returns {string}
+ */
+function deviceName({ id, name }, role = "device") {
+  const hosted = !findDevice(id) && model.boxes?.adopted.some((box) => box.id === id) ? devicesOn(id) : [];
+  if (hosted.length > 0) {
+    return "Box of " + fewText(hosted.map((device) => deviceName(device))); // its own screen was removed or replaced
+  }
+  const device = findDevice(id) ?? model.former.get(id) ?? (name && { name, room: null });
+  if (device) {
+    return (device.room && device.room !== device.name ? nameText(device.room) + " " : "") + shortName(device);
+  }
+  if (role === "source" && !hasAllRooms()) {
+    return HIDDEN_SOURCE;
+  }
+  return GENERATED_ID.test(id) ? "Unknown " + role : nameText(id);
 }
 
+const screenName = (id) => deviceName({ id }, "screen");
+const sourceName = (id) => id === null ? "No source" : deviceName({ id }, "source");
+
 // A log entry can name a source that this account does not see.
-const lineSourceName = (line) => line.source_hidden ? "A source of another room" : sourceName(line.source);
+const lineSourceName = (line) => line.source_hidden ? HIDDEN_SOURCE : sourceName(line.source);
 
 // For under the heading of its room.
 function shortName({ name, room }) {
   return nameText((room && name.startsWith(room + " ") && name.slice(room.length + 1)) || name);
-}
-
-function screenName(id) {
-  const screen = model.screens.get(id) || model.former.get(id) || { name: model.sources.get(id)?.name ?? id };
-  return (screen.room && screen.room !== screen.name ? nameText(screen.room) + " " : "") + shortName(screen);
 }
 
 // "TV 1-3, 7, Window"

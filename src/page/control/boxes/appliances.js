@@ -30,7 +30,7 @@ const boxAppliances = (() => {
       name: forMember(
         host,
         nameInput({
-          value: added ? boxNodeName(appliance) : (draft?.name.value ?? appliance.name ?? ""),
+          value: added ? (findDevice(id) ?? appliance).name : (draft?.name.value ?? appliance.name ?? ""),
           placeholder: id,
           disabled: added,
         }),

@@ -1,8 +1,7 @@
 // computer_list.js - the field that chooses and orders the computers of a desk.
 
 /** @param {string} id */
-const computerName = (id) =>
-  model.sources.has(id) ? nameText(model.sources.get(id).name) : plain(id) + " (not found)";
+const computerName = (id) => sourceName(id) + (model.sources.has(id) ? "" : " (not found)");
 
 /** @type {(stored: string[]) => NodeFields} */
 function computerList(stored) {

@@ -89,13 +89,13 @@ const boxNodes = (() => {
     if (answer.error) {
       return answer;
     }
-    await waitUntil(() => boxNodeDevice(answer.node)?.[source.type === "files" ? "content" : "box"]); // `content` can arrive later
-    const listed = boxNodeDevice(answer.node);
+    await waitUntil(() => findDevice(answer.node)?.[source.type === "files" ? "content" : "box"]); // `content` can arrive later
+    const listed = findDevice(answer.node);
     if (dialog.open && listed) {
       location.hash = listed.content ? contentHref(listed.id) : deviceHref(listed.id);
     }
     say(
-      "Added " + boxNodeName({ id: answer.node, name: source.name }),
+      "Added " + deviceName({ id: answer.node, name: source.name }),
       listed ? `It runs on ${screenName(box)}.` : "It will be listed once it is online.",
       "good",
     );
@@ -150,7 +150,7 @@ const boxNodes = (() => {
     const typed = type === "page" ? { type, seconds, zoom, allow, time_zone, language, show_as_is } : { type };
     /** @type {HTMLDialogElement} */
     const dialog = openBoxDialog(
-      "Restore " + boxNodeName(kept),
+      "Restore " + deviceName(kept),
       [hint, labelled("Name", name)],
       "Restore",
       (showProgress) =>
@@ -164,7 +164,7 @@ const boxNodes = (() => {
     const fields = type.fields(node);
     fields.offer?.(description);
     const dialog = openForm(type, {
-      title: "Change " + boxNodeName(node),
+      title: "Change " + deviceName(node),
       action: "Save",
       trust: fields.trust,
       parts: [
@@ -191,7 +191,7 @@ const boxNodes = (() => {
         if (!answer.error) {
           say(
             "Saved",
-            fields.read().power_test ? "The display switched off and on." : `Changed ${boxNodeName(node)}.`,
+            fields.read().power_test ? "The display switched off and on." : `Changed ${deviceName(node)}.`,
             "good",
           );
         }
@@ -203,7 +203,7 @@ const boxNodes = (() => {
 
   /** @type {(box: string, node: {id: string, name: string}, hasFiles: boolean) => void} */
   function remove(box, node, hasFiles) {
-    const name = boxNodeName(node);
+    const name = deviceName(node);
     const edit = { method: "DELETE", path: pathOf("boxes", box) + pathOf("nodes", node.id) };
     const hint = make(
       "p",
@@ -233,12 +233,3 @@ const boxNodes = (() => {
 
   return { openForm, waitUntil, add, restore, change, remove };
 })();
-
-/** @type {(id: string) => Device | undefined} */
-const boxNodeDevice = (id) => model.sources.get(id) ?? model.screens.get(id);
-
-/**
- * A box knows only the name that a node was added with.
- * @param {{id: string, name: string}} node
- */
-const boxNodeName = (node) => nameText((boxNodeDevice(node.id) ?? node).name ?? node.id);

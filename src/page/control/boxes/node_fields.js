@@ -397,7 +397,7 @@ const NODE_TYPES = (() => {
       ["", "New source from a capture card"],
       ...box.nodes
         .filter(({ type, role }) => NODE_TYPES[type]?.isTried || role === "source")
-        .map((node) => [node.id, boxNodeName(node)]),
+        .map((node) => [node.id, deviceName(node)]),
     ]);
     const name = text({}, "name", "Name", { placeholder: "For example, Edit PC", autocapitalize: "sentences" });
     const card = capture({ has_own_size: true }, false); // sound would delay the pointer
@@ -524,7 +524,7 @@ const NODE_TYPES = (() => {
         note("You get a link to open on a tablet, PC or TV. The box sends it the picture, and keeps its own screen."),
       ),
       added(node, link) {
-        screenLinks.show(boxNodeName(node), link);
+        screenLinks.show(deviceName(node), link);
         if (room.value) {
           moveScreen(node, room.value);
         }

@@ -120,7 +120,7 @@ const boxPanel = (() => {
    * @param {BoxNode} node
    */
   function nodeRow(node) {
-    const [name, { title }] = [boxNodeName(node), nodeTypeOf(node)];
+    const [name, { title }] = [deviceName(node), nodeTypeOf(node)];
     if (isListed(node)) {
       return Object.assign(
         nest(
@@ -206,7 +206,7 @@ const boxPanel = (() => {
     const facts = node ? factsOf(description, node) : [];
     const others =
       isBox && node
-        ? description.nodes.filter((other) => other !== node).sort((a, b) => natural(boxNodeName(a), boxNodeName(b)))
+        ? description.nodes.filter((other) => other !== node).sort((a, b) => natural(deviceName(a), deviceName(b)))
         : [];
     setText(view.title, isBox || device.device || model.screens.has(device.id) ? "Box" : "Input");
     setText(
@@ -224,7 +224,7 @@ const boxPanel = (() => {
     setRows(
       view.nodes,
       others,
-      (/** @type {BoxNode} */ other) => [other.id, boxNodeName(other), isListed(other)].join(),
+      (/** @type {BoxNode} */ other) => [other.id, deviceName(other), isListed(other)].join(),
       nodeRow,
       () => {},
     );
@@ -252,12 +252,7 @@ const boxPanel = (() => {
       shown = null;
       return;
     }
-    const signature = [
-      device.id,
-      isBoxOffline(box),
-      boxOf(device).address,
-      [...screensAndBoxes(), ...sourceList()].filter((/** @type {Device} */ other) => other.box === box).length,
-    ].join();
+    const signature = [device.id, isBoxOffline(box), boxOf(device).address, devicesOn(box).length].join();
     if (signature !== shown?.signature) {
       shown = {
         box,

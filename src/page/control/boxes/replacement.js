@@ -70,7 +70,7 @@ const boxReplacement = (() => {
    */
   function taskOf(box, heir) {
     const { files, lost = [] } = heir.files ?? {};
-    const former = boxNodeDevice(heir.former);
+    const former = findDevice(heir.former);
     if (heir.state === "failed") {
       return [
         sentence(heir.cause),

@@ -24,8 +24,7 @@ const boxOf = (device) => device && adoptedBoxes().find(({ id }) => id === devic
  * A box stays adopted after its screen was removed, for as long as it has other devices.
  * @param {string} box
  */
-const isBoxOffline = (box) =>
-  ![...model.screens.values(), ...model.sources.values()].some((device) => device.box === box && !device.replaceable);
+const isBoxOffline = (box) => devicesOn(box).every(({ replaceable }) => replaceable);
 
 /** @type {(method: string, box: string, path?: string, body?: object) => Promise<any>} */
 const askBox = (method, box, path = "", body = undefined) =>
@@ -44,7 +43,10 @@ function boxSelect(offered = adoptedBoxes()) {
   );
   const open = boxOf(model.screens.get(addressPart()) ?? model.sources.get(addressPart()));
   return selectOf(
-    boxes.map(({ id, name, address }) => [id, `${nameText(name)} (${isBoxOffline(id) ? "offline" : plain(address)})`]),
+    boxes.map(({ id, name, address }) => [
+      id,
+      `${deviceName({ id, name })} (${isBoxOffline(id) ? "offline" : plain(address)})`,
+    ]),
     boxes.includes(open) ? open.id : undefined,
   );
 }

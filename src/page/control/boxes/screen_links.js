@@ -22,7 +22,7 @@ const screenLinks = {
 
   /** @type {(box: string, node: {id: string, name: string}) => void} */
   renew(box, node) {
-    const name = boxNodeName(node);
+    const name = deviceName(node);
     const hint = "The old link stops working at once. The screen has no picture until you open the new link on it.";
     openBoxDialog(
       `Renew the link of ${name}?`,

@@ -99,7 +99,7 @@ const boxUpdates = (() => {
     /** @type {BoxDescription[]} */
     const boxes = await Promise.all(rows.map(({ box }) => askBox("GET", box)));
     return boxes.flatMap(({ browser_built, nodes }) =>
-      browser_built ? nodes.filter(({ type }) => type === "page").map(boxNodeName) : [],
+      browser_built ? nodes.filter(({ type }) => type === "page").map((node) => deviceName(node)) : [],
     );
   }
 

@@ -81,7 +81,7 @@ function wallCause(wall) {
  */
 function deskCause(screen) {
   const { verdict } = screen.desk;
-  const node = model.screens.get(verdict?.node) ?? model.sources.get(verdict?.node);
+  const node = findDevice(verdict?.node);
   return {
     title: deskWords(screen).text,
     text: verdict

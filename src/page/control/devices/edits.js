@@ -16,7 +16,7 @@ const putDevice = (device, body, text) => saveEdit(text, () => checkedPut(pathOf
  */
 function renameDevice(device, name) {
   const edit = { method: "PUT", path: pathOf(tableOf(device), device.id), body: { name } };
-  return saveEdit(name ? `Renamed ${device.id} to ${nameText(name)}.` : `Reset ${device.id} to its default name.`,
+  return saveEdit(name ? `Renamed ${deviceName(device)} to ${nameText(name)}.` : `Reset ${deviceName(device)} to its default name.`,
     () => unlessItBreaks([edit], () => api(edit.method, edit.path, edit.body)));
 }
 

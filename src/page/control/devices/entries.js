@@ -31,9 +31,6 @@ const tableOf = (device) => (model.screens.has(device.id) ? "screens" : "sources
 const isUnnamed = (device) => device.name === device.id;
 
 /** @param {Device} device */
-const deviceName = (device) => (tableOf(device) === "screens" ? screenName(device.id) : sourceName(device.id));
-
-/** @param {Device} device */
 const addressOf = (device) => plain(device.device ?? device.system ?? device.host ?? "");
 
 /**

@@ -39,7 +39,7 @@ const deviceDialogs = (() => {
       ? []
       : [...table.values()]
           .filter((other) => other.kind === gone.kind && !other.replaceable && (gone.no_tv || !other.no_tv))
-          .sort((a, b) => natural(a.id, b.id));
+          .sort((a, b) => natural(deviceName(a), deviceName(b)));
     return [...new Set([...gone.spares.map((id) => table.get(id)).filter(Boolean), ...others])];
   }
 
@@ -100,15 +100,13 @@ const deviceDialogs = (() => {
     const name = deviceName(gone);
     const table = tableOf(gone);
     const textOf = (/** @type {Device} */ other) =>
-      other.id +
-      (isUnnamed(other) ? "" : ` (${nameText(other.name)})`) +
-      (other.device ? " at " + plain(other.device) : "");
+      deviceName(other) + (other.device ? " at " + plain(other.device) : "");
     const select = selectOf([["", "Select a device"], ...candidates.map((other) => [other.id, textOf(other)])]);
     const usage = make("p", "form-problem");
     const hint = make(
       "p",
       "",
-      `The replacement takes over the name, number, room, presets, followers and ${table === "screens" ? "source" : "screens"} of ${gone.id}, and loses its own.${leftToDo(gone)}`,
+      `The replacement takes over the name, number, room, presets, followers and ${table === "screens" ? "source" : "screens"} of ${name}, and loses its own.${leftToDo(gone)}`,
     );
     usage.setAttribute("role", "status");
     select.required = true;
@@ -123,7 +121,11 @@ const deviceDialogs = (() => {
       "Replace " + name,
       [hint, labelled("Replacement", select), usage, ...newBoxOffer(gone)],
       "Replace",
-      () => thenShow(saveEdit(`Replaced ${name} with ${select.value}.${leftToDo(gone)}`, send), select.value),
+      () =>
+        thenShow(
+          saveEdit(`Replaced ${name} with ${deviceName({ id: select.value })}.${leftToDo(gone)}`, send),
+          select.value,
+        ),
       "danger",
     );
   }
@@ -187,7 +189,7 @@ const deviceDialogs = (() => {
     const hint = make(
       "p",
       "",
-      `${gone.id} will no longer be listed, and its name, number and rooms are discarded. If it comes online again, it appears as a new device.${leftToDo(gone)}`,
+      `${name} will no longer be listed, and its name, number and rooms are discarded. If it comes online again, it appears as a new device.${leftToDo(gone)}`,
     );
     /** @type {{number: null}} */
     const body = { number: null };

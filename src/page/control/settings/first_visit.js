@@ -41,7 +41,7 @@
     if (!answer.error) {
       writeDraft(null);
       say("You are set up", `Next time, sign in as ${nameText(model.me.account)}.`, "good");
-      await recoveryCode.makeNew(password); // if that fails, Settings still offers one
+      await recoveryCode.makeNew(password, name); // if that fails, Settings still offers one
     }
     return answer;
   }

@@ -17,8 +17,8 @@ const recoveryCode = (() => {
   const hasKey = () => ["ready", "used"].includes(recovery()?.state ?? "");
   const dateText = (/** @type {number} */ ms) => new Date(ms).toLocaleDateString(undefined, { dateStyle: "long" });
 
-  /** @param {string} code */
-  function show(code) {
+  /** @type {(code: string, siteName: string) => void} */
+  function show(code, siteName) {
     const confirm = () => api("PUT", "/recovery-code", { code });
     // A printed code must work, even if the dialog is then just closed.
     const printButton = button("Print", async () => {
@@ -35,7 +35,7 @@ const recoveryCode = (() => {
         make(
           "p",
           "",
-          `For ${model.site.name ? nameText(model.site.name) : "the yoke site"} at ${addressForOthers().host}, made on ${dateText(Date.now())}.`,
+          `For ${siteName ? nameText(siteName) : "the yoke site"} at ${addressForOthers().host}, made on ${dateText(Date.now())}.`,
         ),
         make("p", "recovery-code", code),
         make("p", "", "If the password is lost, choose \u201cForgot your password?\u201d on the sign-in page."),
@@ -69,12 +69,13 @@ const recoveryCode = (() => {
 
   /**
    * @param {string} password
+   * @param {string} [siteName] one that was just saved, and may not be in the model yet
    * @returns {Promise<FormAnswer>}
    */
-  async function makeNew(password) {
+  async function makeNew(password, siteName = model.site.name) {
     const answer = await api("POST", "/recovery-code", { password });
     if (!answer.error) {
-      show(answer.code);
+      show(answer.code, siteName);
     }
     return answer;
   }
