@@ -287,6 +287,21 @@ static enum yk_rank rank_needed(json_t *body)
                                             : YK_RANK_ADMIN;
 }
 
+/* Nothing else will know the name of a device that is gone. `successor` is NULL for a removal. */
+static void name_in_row(struct yk_call *call, const struct yk_device *gone,
+                        const struct yk_device *successor)
+{
+    const char *name = yk_device_name(gone);
+    const char *other = successor != NULL ? yk_device_name(successor) : name;
+    bool names_successor = !yk_text_is(other, name) && !yk_text_is(other, yk_device_id(successor));
+
+    json_object_set_new(call->row, "summary",
+                        json_sprintf("%s %s %s%s%s", successor != NULL ? "replaced" : "removed",
+                                     yk_role_word(gone->role), name,
+                                     names_successor ? " with " : "",
+                                     names_successor ? other : ""));
+}
+
 static void put_device(struct yk_call *call, enum yk_role role)
 {
     const struct yk_device *device = yk_call_device(call, call->name, role);
@@ -309,6 +324,11 @@ static void put_device(struct yk_call *call, enum yk_role role)
             call->row, "renamed",
             json_pack("{s:s, s:s?}", "from", yk_device_name(device), "to",
                       yk_text_of(yk_call_edit(call, "settings", yk_device_id(device)), "name")));
+    }
+    if (replaced != NULL) {
+        name_in_row(call, yk_call_device(call, replaced, role), device);
+    } else if (json_is_null(json_object_get(call->body, "number"))) {
+        name_in_row(call, device, NULL);
     }
     call->then = after_put;
 }

@@ -93,7 +93,8 @@ json_t *yk_edit_summary(const struct yk_control *control, const json_t *row)
     char type[2 * YK_REFUSAL_MAX] = "", changes[YK_REFUSAL_MAX] = "", *name, *members;
     const struct yk_device *device;
 
-    if (text == NULL || !yk_text_is(yk_text_of(row, "what"), "edit")) {
+    if (text == NULL || !yk_text_is(yk_text_of(row, "what"), "edit") ||
+        yk_text_of(row, "summary") != NULL) {
         return NULL;
     }
     yk_append(type, sizeof type, "", "%s", text);
