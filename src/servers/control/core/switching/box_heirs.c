@@ -84,12 +84,14 @@ void yk_hand_over_to_boxes(struct yk_call *call, const char *gone, const char *s
         ids = ids != NULL ? ids : json_object_get(json_object_get(record, "export"), "computers");
         if (yk_text_is(id, successor) && unsent != NULL) {
             json_object_set(yk_call_edit(call, YK_BOX_NODES, id), "computers", unsent);
-        } else if (yk_list_has(ids, gone)) {
+        } else if (yk_list_has(ids, gone) &&
+                   (successor != NULL || json_array_size(ids) > 1)) { /* a desk needs one */
             json_object_set_new(yk_call_edit(call, YK_BOX_NODES, id), "computers",
                                 yk_list_replace(ids, gone, successor));
         }
     }
-    if (yk_box_id_is_valid(gone) && yk_text_is(yk_box_of(call->control, successor), successor)) {
+    if (successor != NULL && yk_box_id_is_valid(gone) &&
+        yk_text_is(yk_box_of(call->control, successor), successor)) {
         put_heirs(call, gone, successor);
     }
 }

@@ -166,7 +166,6 @@ static void hand_over_place(struct yk_call *call, const struct yk_device *gone,
     }
     hand_over_presets(call, gone, yk_device_id(successor));
     hand_over_walls(call, id, yk_device_id(successor));
-    yk_hand_over_to_boxes(call, id, yk_device_id(successor));
 }
 
 /* A computer that loses its port, or whose successor has none yet, still shows the same desktop. */
@@ -306,6 +305,7 @@ bool yk_hand_over(struct yk_call *call, const struct yk_device *gone,
     if (successor != NULL) {
         hand_over_place(call, gone, successor);
     }
+    yk_hand_over_to_boxes(call, id, next);
     keep_from_rooms(call, gone, successor);
     if ((gone->is_unplugged || gone->traits.device[0] != 0) &&
         !yk_box_node_is_deleted(call->control, id)) {
