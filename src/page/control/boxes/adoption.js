@@ -1,6 +1,6 @@
 // adoption.js - the dialog that adopts a box. The server checks every value.
 const boxAdoption = (() => {
-  const RETRY = { label: "Try again", act: open };
+  const RETRY = { label: "Try again", act: show };
   const CHECK_POLL_MS = 100;
 
   /** @typedef {FormAnswer & {reason?: string, id?: string, screen?: {name: string} | null, problem?: string | null}} Adoption */
@@ -19,6 +19,7 @@ const boxAdoption = (() => {
   const address = inputOf({ id: "adopt-address", spellcheck: false, autocapitalize: "none" });
   const [discovery, fileResult, progress] = ["quiet", "", "adopt-progress"].map((className) => make("p", className));
   const discoveryProblem = make("p", "form-problem");
+  const losses = make("p", "form-warning");
 
   /** @type {HTMLDialogElement | null} */
   let dialog = null;
@@ -49,6 +50,7 @@ const boxAdoption = (() => {
         // the box stops announcing itself before the adoption ends
         setText(discovery, discoveryText());
         renderReplaces();
+        setText(losses, deviceDialogs.lossText(findDevice(replaces.value)));
       }
       setText(
         progress,
@@ -162,6 +164,7 @@ const boxAdoption = (() => {
       ...(screensAndBoxes().length > 0
         ? [
             labelled("Replaces", replaces),
+            losses,
             make(
               "p",
               "quiet",
@@ -198,11 +201,7 @@ const boxAdoption = (() => {
     return nest(make("div"), remote, headless);
   }
 
-  function open() {
-    if (!isRunning && !model.screens.get(replaces.value)?.replaceable) {
-      findReplaced = null;
-      replaces.value = "";
-    }
+  function show() {
     dialog = openDialog(
       "Add a box",
       [discovery, labelled("Code shown on its TV", code), ...placeParts(), foldedParts()],
@@ -213,6 +212,15 @@ const boxAdoption = (() => {
     dialog.querySelector(".primary").id = "adopt-submit";
     dialog.querySelector("form > .form-problem").before(progress);
     render();
+  }
+
+  /** Only an adoption that is running, or is tried again, keeps the screen that it replaces. */
+  function open() {
+    if (!isRunning) {
+      findReplaced = null;
+      replaces.value = "";
+    }
+    show();
   }
 
   /**

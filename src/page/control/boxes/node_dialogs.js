@@ -205,10 +205,12 @@ const boxNodes = (() => {
   function remove(box, node, hasFiles) {
     const name = deviceName(node);
     const edit = { method: "DELETE", path: pathOf("boxes", box) + pathOf("nodes", node.id) };
+    const keyboard = findDevice(node.id + "-input");
     const hint = make(
       "p",
       "",
-      `This removes it from ${screenName(box)}${hasFiles ? " and deletes its images and videos" : ""}. You cannot undo this.`,
+      `This removes it from ${screenName(box)} and deletes its ${hasFiles ? "images and videos" : "settings, including any login or link"}.` +
+        `${keyboard ? ` ${deviceName(keyboard)} is removed with it.` : ""}${deviceDialogs.deskLossText(node)} You cannot undo this.`,
     );
     confirmRemoval(
       edit,

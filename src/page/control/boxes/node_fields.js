@@ -182,7 +182,27 @@ const NODE_TYPES = (() => {
     return { root: labelled(label, forget), read: () => (forget.checked ? { [member]: "" } : {}) };
   }
 
-  /** @type {(stored: Stored, example: string) => {address: Field, login: NodeFields, removals: NodeFields[]}} */
+  /**
+   * The box sends a stored login or token only to the scheme, host and port that it was entered for.
+   * @type {(stored: Stored, address: Field, name: string, secret: NodeFields) => NodeFields}
+   */
+  function otherHostWarning(stored, { control }, name, secret) {
+    const root = make("p", "form-warning");
+    control.addEventListener("input", () => {
+      const [, scheme = "", host] = /^([a-z]+:\/\/)(?:[^/?#]*@)?([^/?#]*)/i.exec(control.value.trim()) ?? [];
+      const isKept = !control.value.trim() || scheme.toLowerCase() + host === stored.host;
+      setText(
+        root,
+        isKept
+          ? ""
+          : `Saving deletes the stored ${name}, because it must not go to another host. Enter it again if this address needs it.`,
+      );
+      secret.root.querySelectorAll("input").forEach((input) => (input.placeholder = isKept ? "Unchanged" : "Optional"));
+    });
+    return { root, read: () => ({}) };
+  }
+
+  /** @type {(stored: Stored, example: string) => {address: Field, login: NodeFields, warnings: NodeFields[], removals: NodeFields[]}} */
   function urlFields(stored, example) {
     const address = text({}, "url", "Address", {
       inputMode: "url",
@@ -202,18 +222,23 @@ const NODE_TYPES = (() => {
     address.control.addEventListener("input", () => {
       trusted = {};
     });
-    return { address, login, removals: stored.has_login ? [removal("Remove the stored login", "user", login)] : [] };
+    return {
+      address,
+      login,
+      warnings: stored.has_login ? [otherHostWarning(stored, address, "login", login)] : [],
+      removals: stored.has_login ? [removal("Remove the stored login", "user", login)] : [],
+    };
   }
 
   /** @param {Stored} stored */
   function stream(stored) {
-    const { address, login, removals } = urlFields(stored, "rtsp://10.0.5.30/stream1 or udp://\u2026");
+    const { address, login, warnings, removals } = urlFields(stored, "rtsp://10.0.5.30/stream1 or udp://\u2026");
     const relayed = rows(login, row(size(stored), ...removals));
     const selection = row(
       text(stored, "program", "Program", { type: "number", placeholder: "First with video" }),
       text(stored, "language", "Audio language", { placeholder: "Optional, such as en" }),
     );
-    const all = rows(address, relayed, selection, tuner(stored, address.control));
+    const all = rows(address, ...warnings, relayed, selection, tuner(stored, address.control));
     const update = () => {
       const isMulticast = MULTICAST.test(address.control.value.trim() || (stored.host ?? ""));
       setHidden(relayed.root, isMulticast);
@@ -226,7 +251,7 @@ const NODE_TYPES = (() => {
 
   /** @param {Stored} stored */
   function page(stored) {
-    const { address, login, removals } = urlFields(stored, "https://example.com/menu");
+    const { address, login, warnings, removals } = urlFields(stored, "https://example.com/menu");
     const token = text({}, "token", "Token, instead of a login", {
       type: "password",
       autocomplete: "new-password",
@@ -247,10 +272,13 @@ const NODE_TYPES = (() => {
     const asIs = flag(stored, "show_as_is", "Show as is: do not check for login forms, failed frames or slow scripts");
     const all = rows(
       address,
+      ...warnings,
       login,
       ...removals,
       token,
-      ...(stored.has_token ? [removal("Remove the stored token", "token", token)] : []),
+      ...(stored.has_token
+        ? [otherHostWarning(stored, address, "token", token), removal("Remove the stored token", "token", token)]
+        : []),
       row(size(stored), text(stored, "zoom", "Zoom (%)", { type: "number", placeholder: "100" })),
       row(interval, zone),
       language,

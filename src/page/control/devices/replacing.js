@@ -67,6 +67,42 @@ const deviceDialogs = (() => {
   }
 
   /**
+   * What only its box has, so that no replacement gets it; or "". The page does not know which sources have a login.
+   * @param {Device} [gone]
+   */
+  function lossText(gone) {
+    const sources = devicesOn(boxOf(gone)?.id).filter(
+      (device) =>
+        [device.box, device.id].includes(gone?.id) &&
+        tableOf(device) === "sources" &&
+        isPicture(device) &&
+        !device.device &&
+        !device.laptop,
+    );
+    const [uploads, inputs] = [true, false].map((hasFiles) =>
+      sources
+        .filter(({ content }) => Boolean(content) === hasFiles)
+        .map((source) => deviceName(source))
+        .sort(natural)
+        .join(", "),
+    );
+    return [
+      uploads && `The files that were uploaded to ${uploads} are lost, unless you have a copy.`,
+      inputs &&
+        `Logins and some addresses of streams and web pages are not copied. You may have to enter them again for ${inputs}.`,
+    ]
+      .filter(Boolean)
+      .join(" ");
+  }
+
+  /**
+   * A computer's keyboard belongs to its video source.
+   * @param {{id: string}} source
+   */
+  const deskLossText = ({ id }) =>
+    model.screens.has(id + "-input") ? " Desks drop it from their lists, so later computers get lower numbers." : "";
+
+  /**
    * Opens the panel of `key` once an edit has succeeded.
    * @param {Promise<{error?: string}>} edit
    * @param {string} key
@@ -119,7 +155,7 @@ const deviceDialogs = (() => {
     }
     openDialog(
       "Replace " + name,
-      [hint, labelled("Replacement", select), usage, ...newBoxOffer(gone)],
+      [hint, make("p", "form-warning", lossText(gone)), labelled("Replacement", select), usage, ...newBoxOffer(gone)],
       "Replace",
       () =>
         thenShow(
@@ -189,7 +225,7 @@ const deviceDialogs = (() => {
     const hint = make(
       "p",
       "",
-      `${name} will no longer be listed, and its name, number and rooms are discarded. If it comes online again, it appears as a new device.${leftToDo(gone)}`,
+      `${name} will no longer be listed, and its name, number and rooms are discarded. To keep them for a spare, use Replace instead. If it comes online again, it appears as a new device.${deskLossText(gone)}${leftToDo(gone)}`,
     );
     /** @type {{number: null}} */
     const body = { number: null };
@@ -202,5 +238,5 @@ const deviceDialogs = (() => {
     );
   }
 
-  return { replace, remove };
+  return { replace, remove, lossText, deskLossText };
 })();
