@@ -7,7 +7,7 @@ function replaceAllKeys() {
       make(
         "p",
         "",
-        "Do this if the first box, a backup or the recovery code is lost or stolen. Every box listed under Devices gets new keys, so remove a lost one first. Screens keep playing.",
+        "Do this if the first box, a backup or the recovery code is lost or stolen. Every box listed under Devices gets new keys, so first remove or replace all devices of a lost one. Screens keep playing.",
       ),
       make("p", "", "All older backups and the recovery code stop working."),
     ],
@@ -24,7 +24,7 @@ function lostKeysText() {
   const { lost, key_rotation: rotation } = (maySetUp() && model.boxes) || {};
   const open = adoptedBoxes()
     .filter(({ unlocked }) => unlocked)
-    .map(({ name, unlocked }) => `${nameText(name)} (${CAUSES[unlocked] ?? unlocked})`);
+    .map((box) => `${deviceName(box)} (${CAUSES[box.unlocked] ?? box.unlocked})`);
   if (!lost) {
     return "";
   }
@@ -37,7 +37,7 @@ function lostKeysText() {
   return rotation?.state === "running"
     ? "Replacing all keys."
     : open.length > 0
-      ? `The lost keys still work. Waiting for a new key: ${open.join(", ")}.`
+      ? `The lost keys still work. Waiting for a new key: ${open.join(", ")}. If a box is gone, replace or remove all its devices.`
       : "The lost site key still works. Finish with Replace site key.";
 }
 
@@ -92,7 +92,10 @@ function lostKeysBars() {
       case "failed":
         return `Not finished. ${sentence(rotation.text)} The old key may still work, so press Replace site key again.`;
       default:
-        return "If a box is gone, first remove its screen and sources under Devices.";
+        return (
+          "If a box is gone, first remove its screen and sources under Devices. Its presets and schedules then lose them. " +
+          "With a spare at hand, replace the box instead, set up or remove each device that still waits, and replace the key at once."
+        );
     }
   }
 
