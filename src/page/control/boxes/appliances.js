@@ -2,7 +2,7 @@
 const boxAppliances = (() => {
   /**
    * @typedef {{id: string, name: string | null, host: string, role: string | null, channel: number | null, model: string | null, mac: string | null,
-   *   added: boolean, problem: string | null}} Appliance
+   *   added: boolean, listed?: Device, problem: string | null}} Appliance
    * @typedef {{appliance: Appliance, chosen: HTMLInputElement, name: HTMLInputElement, room: HTMLInputElement, role: HTMLSelectElement,
    *   channel: HTMLInputElement}} ReviewRow
    */
@@ -19,13 +19,22 @@ const boxAppliances = (() => {
   /** @type {Map<string, ReviewRow>} */
   const drafts = new Map();
 
+  /**
+   * A scan knows only the appliances of its own box. Another network can have the same addresses.
+   * @type {(box: string, appliance: Appliance) => Device | undefined}
+   */
+  const listedAs = (box, { host }) =>
+    [...screensAndBoxes(), ...sourceList()].find(
+      ({ device, removed, network }) => device === host && !removed && network === devicesOn(box)[0]?.network,
+    );
+
   /** @type {(appliance: Appliance) => ReviewRow} */
   function reviewRow(appliance) {
-    const { id, host, mac, added, problem } = appliance;
+    const { id, host, mac, added, listed, problem } = appliance;
     const draft = drafts.get(mac ?? host);
     const row = {
       appliance,
-      chosen: checkbox(!added && !problem),
+      chosen: checkbox(!added && !listed && !problem),
       role: selectOf(ROLES, appliance.role ?? draft?.role.value),
       name: forMember(
         host,
@@ -36,7 +45,7 @@ const boxAppliances = (() => {
         }),
       ),
       room: nameInput({
-        value: draft?.room.value ?? model.screens.get(added && id)?.room ?? "",
+        value: (added ? model.screens.get(id)?.room : draft?.room.value) ?? "",
         placeholder: "Optional",
       }),
       channel: forMember(
@@ -59,16 +68,16 @@ const boxAppliances = (() => {
   /** @type {(row: ReviewRow) => HTMLElement[]} */
   function cellsOf({ appliance, chosen, name, room, role, channel }) {
     const facts = [
-      appliance.model,
+      plain(appliance.model ?? ""),
       appliance.channel !== null && "channel " + appliance.channel,
-      appliance.added && "already added",
+      appliance.added ? "already added" : appliance.listed && "already added as " + deviceName(appliance.listed),
     ]
       .filter(Boolean)
       .join(" \u00b7 ");
     const device = nest(
       make("div"),
       appliance.role ? role.selectedOptions[0].text : role,
-      make("small", "", plain(facts)),
+      make("small", "", facts),
       channel,
       appliance.problem ? make("p", "form-warning", sentence("it " + appliance.problem)) : "",
     );
@@ -119,7 +128,7 @@ const boxAppliances = (() => {
 
   /** @type {(box: string, appliances: Appliance[]) => void} */
   function review(box, appliances) {
-    const rows = appliances.map(reviewRow);
+    const rows = appliances.map((appliance) => reviewRow({ ...appliance, listed: listedAs(box, appliance) }));
     const picked = () => rows.filter(({ chosen }) => chosen.checked);
     const table = listTable("Appliances", ["Address", "Device", "Name", "Room"]);
     const rooms = setOptions(
