@@ -52,10 +52,10 @@ def add_a_camera_and_correct_its_password(admin, box):
     admin.audit("a camera that refuses the login")
     admin.does("Add anyway", answer=f"Done Added {CAMERA}")
 
-    admin.wait_text(".device-panel", "Correct the login, or if")
+    admin.wait_text(".device-panel", "Correct the login. Change the login")
     keep(admin, "box-fault-panel")
     admin.press("1 problem")
-    admin.wait_text(".problem", "(status 401); correct the login, or if")
+    admin.wait_text(".problem", "(status 401); correct the login.")
     keep(admin, "box-fault-problem")
     admin.keys("Escape")
 
@@ -71,6 +71,18 @@ def add_a_camera_and_correct_its_password(admin, box):
     admin.wait_answer(f"Changed {CAMERA}")
     true("rtsps://viewer:newsecret@127.0.0.1/stream1" in node_files(box), "only the password has changed")
     true('"encrypt": true' in node_files(box), "the source is encrypted")
+
+
+def enter_another_host(admin):
+    admin.activate("Change")
+    for address, placeholder in (("rtsps://127.0.0.1/stream2", "Unchanged"), ("rtsps://127.0.0.2/stream1", "Optional")):
+        write(admin, field("url"), address)
+        for member in ("user", "password"):
+            shown = admin.run("return document.querySelector(arguments[0]).placeholder", field(member))
+            equal(shown, placeholder, f"the field {member} for {address}")
+        equal("Saving deletes the stored login" in admin.text("dialog[open]"), placeholder == "Optional", "the warning")
+    keep(admin, "camera-other-host")
+    admin.keys("Escape")
 
 
 def maintain_the_box(venue, admin, box):
@@ -92,7 +104,10 @@ def maintain_the_box(venue, admin, box):
 def remove_the_camera(admin, box):
     admin.activate(".box-panel .wall-members a")
     admin.wait_text(".box-panel", "Stored on the box")
-    admin.does("More actions for this device", "Remove", SUBMIT, answer=f"Done Removed {CAMERA}")
+    admin.press("More actions for this device")
+    admin.press("Remove")
+    admin.wait_text("dialog[open]", "deletes its settings, including any login or link")
+    admin.does(SUBMIT, answer=f"Done Removed {CAMERA}")
     admin.wait("no source", lambda: admin.run("return model.sources.size") == 0)
     true("newsecret" not in node_files(box), "the login is deleted")
 
@@ -150,6 +165,30 @@ def import_a_transmitter_with_an_old_reading(venue, admin, box, rack):
     )
 
 
+def scan_again(venue, admin, other):
+    """A receiver has moved since the last scan, and another box does not know the rack."""
+    moved = next(key for key, device in venue.control.devices().items() if device["name"] == "Terrace TV")
+    venue.put("rooms", "Garden", screens=[moved])
+    admin.wait("the move", lambda: admin.run("return model.screens.get(arguments[0]).room", moved) == "Garden")
+    add(admin, "Appliances")
+    admin.press(SUBMIT)
+    admin.wait_text("dialog tbody", "already added")
+    rooms = admin.run("return [...document.querySelectorAll('[list=appliance-rooms]')].map((e) => e.value).join('')")
+    equal(rooms, "Garden", "the rooms that are offered")
+    admin.keys("Escape")
+
+    venue.put("rooms", "Terrace", screens=[moved])
+    other.boot()
+    venue.control.call("POST", "/boxes", {"code": other.code, "name": "Attic", "address": other.host.address})
+    add(admin, "Appliances")
+    choose(admin, f"Attic ({other.host.address})")
+    admin.press(SUBMIT)
+    admin.wait_text("dialog tbody", "already added as Terrace TV")
+    equal(admin.text(SUBMIT), "Import 0", "what is selected")
+    keep(admin, "scan-from-another-box")
+    admin.keys("Escape")
+
+
 def make_a_wall_and_change_a_receiver(venue, admin, box):
     ids = {device["name"]: device["id"] for device in venue.control.devices().values()}
     receivers = [ids["Right"], ids["Terrace TV"]]
@@ -195,6 +234,7 @@ def check_uncontrolled_receivers(admin):
 
 def test_an_admin_manages_a_box_without_a_shell(lab):
     venue, box = Venue(lab, {}, []), BoxHost(lab, encoder=FAKE_ENCODER)
+    other = BoxHost(lab, "other", encoder=FAKE_ENCODER)
     rack = Rack(lab.host("rack"))
     box.boot()
     with venue.page("admin") as admin:
@@ -204,6 +244,7 @@ def test_an_admin_manages_a_box_without_a_shell(lab):
             "POST", "/boxes", {"code": box.code, "name": "Bar TV", "room": "Bar", "address": box.host.address}
         )
         add_a_camera_and_correct_its_password(admin, box)
+        enter_another_host(admin)
         maintain_the_box(venue, admin, box)
         remove_the_camera(admin, box)
         import_a_rack_on_a_phone(venue, admin, rack)
@@ -212,6 +253,8 @@ def test_an_admin_manages_a_box_without_a_shell(lab):
         admin.tab("log")
         admin.wait_text("#tab-log", f"Added {CAMERA} on Bar TV")
         true("secret" not in admin.text("#tab-log"), "the log has no password")
+        admin.tab("devices")
+        scan_again(venue, admin, other)
         box.systemd.unit(f"yoke-agent@{box.id}.service").stop()
         box.systemd.unit("yoke-appliances.service").stop()
         box.cut_power()

@@ -42,7 +42,7 @@ CONTROL_MUTANTS = [
         'if (yk_text_is(yk_text_of(session, "account"), account)) {\n            yk_call_put(',
         "if (false) {\n            yk_call_put(",
     ),
-    Mutant("token-sets-a-password", "access/sessions.c", "return call->is_remote &&", "return false &&"),
+    Mutant("token-sets-a-password", "access/passwords.c", "return call->is_remote &&", "return false &&"),
     Mutant("guesses-are-not-limited", "access/passwords.c", "if (left_s > 0) {", "if (false) {"),
     # locks
     Mutant(

@@ -485,6 +485,8 @@ struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict)
     } else if (verdict->is_relayed && fault == YK_FAULT_SOURCE_UNREACHABLE) {
         yk_append(remedy.text, sizeof remedy.text, "; ", "%s",
                   "if they are in two networks, each relay must hear the other");
+    } else if (verdict->is_box_stream && fault == YK_FAULT_LOGIN_REFUSED) {
+        strcpy(remedy.text, "correct the login"); /* the rest is about web pages */
     } else if (verdict->is_routed) {
         strcpy(remedy.text,
                "the stream has to cross a router, so check its TTL and the multicast "

@@ -9,7 +9,7 @@
 enum yk_off { YK_OFF_NO, YK_OFF_BY_SETTING, YK_OFF_BY_REMOTE };
 
 struct yk_node_verdict {
-    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next thirteen members are zero */
+    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next fourteen members are zero */
     enum yk_impact impact;
     enum yk_fault_owner owner; /* never YK_BLAME_NODE for a fault */
     struct yk_id node;         /* where to look: the node itself or its source */
@@ -17,6 +17,7 @@ struct yk_node_verdict {
     bool is_from_screens;      /* a source has it because its screens announce it */
     bool is_appliance;         /* `node` is known to be one */
     bool is_on_box;            /* `node` runs on a box; only the control server knows and sets it */
+    bool is_box_stream;        /* likewise, if it is a camera or stream there */
     bool is_relayed;           /* `node` is known to be in another network */
     bool is_routed;            /* the stream that is missing has to cross a router */
     bool is_source_unplugged;  /* it is inherited from an appliance that does not respond */

@@ -150,8 +150,9 @@ bool yk_first_box_check_owner(struct yk_refusal *why)
 {
     return find_owner() != OWNER_NONE ||
            yk_refuse(why, YK_EXIT_NO,
-                     "no admin has a password yet, and without this box's code nobody could sign "
-                     "in again; reload the web UI, and set one");
+                     "no admin has a password yet in the site that this box has started; to keep "
+                     "that site, open the address on the box's TV, and set a password there; to "
+                     "use the box in another site, write the image to its disk again");
 }
 
 /* The control server logs this link, and raises an alert. */

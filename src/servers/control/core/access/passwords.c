@@ -178,6 +178,12 @@ static bool refuse_old(struct yk_call *call, const char *text)
                                json_pack("{s:s, s:s}", "text", text, "field", "old_password"));
 }
 
+bool yk_password_needs_old(const struct yk_call *call)
+{
+    return call->is_remote &&
+           !yk_flag_of(yk_record(call->control, "sessions", call->digest), "by_link");
+}
+
 bool yk_password_check_old(struct yk_call *call)
 {
     const char *account = call->rights.account, *old = yk_text_of(call->body, "old_password");
@@ -208,10 +214,14 @@ bool yk_password_confirm(struct yk_call *call)
     const char *account = call->rights.account;
 
     if (yk_text_of(yk_record(call->control, "accounts", account), "password") == NULL) {
+        const char *advice = yk_password_needs_old(call)
+                                 ? "ask another admin to set one, or create a user with the role "
+                                   "admin in Settings > Accounts and sign in as that user"
+                                 : "set one in Settings > Accounts, or run \"yoke account NAME "
+                                   "--password\" on the server";
+
         return refuse_confirmation(
-            call, json_sprintf("this requires a password, and %s has none; set one in Settings > "
-                               "Accounts, or run \"yoke account NAME --password\" on the server",
-                               account));
+            call, json_sprintf("this requires a password, and %s has none; %s", account, advice));
     }
     if (json_string_length(json_object_get(call->body, "password")) == 0) {
         return refuse_confirmation(call, json_string("enter your password to continue"));

@@ -10,6 +10,8 @@ bool yk_password_check(struct yk_call *call, const char *account);
 bool yk_password_check_old(struct yk_call *call);
 /* The same for a caller who is signed in, and has to enter the `password` again. */
 bool yk_password_confirm(struct yk_call *call);
+/* True unless the caller is on this host, or signed in with a link that root made. */
+bool yk_password_needs_old(const struct yk_call *call);
 /* Counts a try of another secret, as if `name` were its account. False: the call is refused. */
 bool yk_password_count_try(struct yk_call *call, const char *name);
 /* Lifts the pause that wrong passwords for this account have caused, for all addresses. */

@@ -93,12 +93,6 @@ bool yk_session_check(struct yk_call *call, bool is_use)
     return true;
 }
 
-bool yk_session_needs_old_password(const struct yk_call *call)
-{
-    return call->is_remote &&
-           !yk_flag_of(yk_record(call->control, "sessions", call->digest), "by_link");
-}
-
 static bool has_site(const json_t *account)
 {
     return yk_rank_from(yk_text_of(account, "role")) == YK_RANK_ADMIN &&
@@ -133,8 +127,7 @@ json_t *yk_session_view(const struct yk_call *call)
 {
     struct yk_rights rights = yk_rights_of(call->control, yk_text_of(call->who, "account"));
     const json_t *account = yk_record(call->control, "accounts", rights.account);
-    bool is_rescued = !yk_session_needs_old_password(call) && call->is_remote &&
-                      !call->is_read_only &&
+    bool is_rescued = !yk_password_needs_old(call) && call->is_remote && !call->is_read_only &&
                       yk_record(call->control, YK_RESCUES, YK_RESCUE_RECORD) != NULL;
 
     return json_pack(
@@ -143,7 +136,7 @@ json_t *yk_session_view(const struct yk_call *call)
         "panel", yk_text_of(call->who, "panel"), "lasts",
         yk_flag_of(yk_record(call->control, "sessions", call->digest), "lasts"), "has_password",
         yk_text_of(account, "password") != NULL, "has_token", yk_text_of(account, "token") != NULL,
-        "needs_old_password", yk_session_needs_old_password(call), "first_visit",
+        "needs_old_password", yk_password_needs_old(call), "first_visit",
         is_first_visit(call, account), "rescued", is_rescued ? json_true() : NULL);
 }
 

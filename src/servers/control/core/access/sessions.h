@@ -20,8 +20,6 @@ const char *yk_session_account(const struct yk_control *control, const char *dig
 /* Sets account and panel of a call from the network, or refuses it. A call that `is_use` keeps its
  * session alive. */
 bool yk_session_check(struct yk_call *call, bool is_use);
-/* True unless the caller is on this host, or signed in with a link that root made. */
-bool yk_session_needs_old_password(const struct yk_call *call);
 /* Returns a new object that describes the caller: `me` in the state. */
 json_t *yk_session_view(const struct yk_call *call);
 /* Puts the end of an account's sessions and streams among the call's changes. */

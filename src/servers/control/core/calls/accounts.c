@@ -153,8 +153,8 @@ void yk_put_account(struct yk_call *call)
         !yk_call_check_rank(call, YK_RANK_ADMIN)) {
         return;
     }
-    if (is_own && json_object_get(call->body, "password") != NULL &&
-        yk_session_needs_old_password(call) && !yk_password_check_old(call)) {
+    if (is_own && json_object_get(call->body, "password") != NULL && yk_password_needs_old(call) &&
+        !yk_password_check_old(call)) {
         return;
     }
     if (!has_password || yk_password_make(call)) {

@@ -6,6 +6,8 @@ void yk_control_locate(const struct yk_control *control, struct yk_node_verdict 
 {
     verdict->is_on_box =
         verdict->fault != YK_FAULT_NONE && yk_box_of(control, verdict->node.text) != NULL;
+    verdict->is_box_stream =
+        verdict->is_on_box && yk_box_node_is(control, verdict->node.text, "stream");
 }
 
 json_t *yk_verdict_value(const struct yk_control *control, struct yk_node_verdict verdict)
