@@ -273,7 +273,7 @@ function renderTab(tab) {
 function renderFrame() {
   frame.isDue = false;
   endBatch();
-  const signsIn = model.status === "signed-out" && (!model.me || frame.wantsSignIn);
+  const signsIn = model.status === "signed-out" && (!model.me || frame.wantsSignIn || frame.hasDeadLink);
   const tabs = model.me && !signsIn ? allowedTabs() : [];
   const wanted = tabs.find((tab) => "#" + tab.id === location.hash.split("/")[0]) || tabs[0] || null;
   const bars = signsIn ? [] : [...statusBars(), ...clockBars(), ...model.notes.flatMap(noteBar), ...(model.me ? frame.tabs : []).flatMap((tab) => tab.bars?.() ?? []), ...frame.passedLocks.flatMap(passedLockBar)];
