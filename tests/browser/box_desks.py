@@ -55,6 +55,43 @@ def add_a_desk(admin):
     admin.wait_text(".box-panel", f"Computer 1 {COMPUTER} Computer 2 News")
 
 
+def add_a_second_computer(venue, admin, box):
+    venue.control.call(
+        "POST", f"/boxes/{box.id}/nodes", {"type": "stream", "name": "Till", "url": "rtsp://127.0.0.1/till"}
+    )
+    add(admin, "Computer")
+    choose(admin, "Till", field("picture"))
+    admin.press(SUBMIT)
+    admin.wait_text(PROBLEM, f'The computer "{COMPUTER}" uses this box\'s USB device port')
+    keep(admin, "second-computer")
+    box.controller.with_name("test.1").mkdir()
+    admin.does(SUBMIT, answer="Till has no room.")
+    return next(key for key, device in venue.control.devices().items() if device["name"] == "Till")
+
+
+def remove_a_listed_computer(venue, admin, box, removed, kept):
+    venue.control.call("PUT", f"/boxes/{box.id}/nodes/{box.id}-input", {"computers": [removed, kept]})
+    admin.tab(f"devices/{removed}")
+    admin.wait_text(".box-panel", "Camera or stream")
+    admin.press("More actions for this device")
+    admin.press("Remove")
+    admin.wait_text("dialog[open]", "Till keyboard is removed with it. Desks drop it from their lists")
+    admin.does(SUBMIT, answer="Done Removed Till")
+    wait_for("the desk's new list", lambda: driver(box, f"{box.id}-input")["computers"] == [kept])
+
+
+def add_a_usb_port(venue, admin):
+    add(admin, "USB port")
+    admin.wait_text("dialog[open]", "Room")
+    equal(admin.run("return document.querySelector(arguments[0])?.value", field("room")), "Bar", "the port's room")
+    write(admin, field("name"), "Printer port")
+    keep(admin, "usb-port-form")
+    admin.does(SUBMIT, answer="Moved Printer port to Bar")
+    equal(
+        [one["room"] for one in venue.control.devices().values() if one["name"] == "Printer port"], ["Bar"], "its room"
+    )
+
+
 def test_an_admin_sets_up_a_desk_without_a_shell(lab):
     venue = Venue(lab, {}, ["News"])
     box = adopt_box_with_card(venue)
@@ -76,6 +113,10 @@ def test_an_admin_sets_up_a_desk_without_a_shell(lab):
             {"type": "input", "computers": [computer], "hotkey": "caps-lock"},
             "the desk",
         )
+        admin.tab("devices")
+        second = add_a_second_computer(venue, admin, box)
+        remove_a_listed_computer(venue, admin, box, second, computer)
+        add_a_usb_port(venue, admin)
 
 
 def rooms_of(venue, source):

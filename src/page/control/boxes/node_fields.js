@@ -560,6 +560,24 @@ const NODE_TYPES = (() => {
     };
   }
 
+  const usbPort = () => note("Shared USB devices that you switch to this port appear on this box.");
+
+  /** @returns {NodeFields} */
+  function newUsbPort() {
+    const room = selectOf([["", "No room"], ...roomOptions()]);
+    let isChosen = false;
+    room.addEventListener("change", () => (isChosen = true));
+    return {
+      ...rows(roomField(room), usbPort()),
+      offer({ nodes }) {
+        if (!isChosen) {
+          room.value = findDevice(nodes.find(({ type }) => type === "screen")?.id)?.room ?? "";
+        }
+      },
+      added: (node) => room.value && moveScreen(node, room.value),
+    };
+  }
+
   const laptop = () =>
     note("To use it, sign in on a laptop, select screens, and press Present. It serves one presenter at a time.");
 
@@ -701,9 +719,15 @@ const NODE_TYPES = (() => {
     },
     usb_port: {
       title: "USB port",
-      fields: () => note("Shared USB devices that you switch to this port appear on this box."),
+      fields: usbPort,
       isUsb: true,
-      adding: { icon: "usb", hint: "Use shared devices on a box", heading: "Add a USB port", example: "Office PC" },
+      adding: {
+        icon: "usb",
+        hint: "Use shared devices on a box",
+        heading: "Add a USB port",
+        example: "Office PC",
+        fields: newUsbPort,
+      },
     },
     computer: {
       title: "Computer's keyboard",
