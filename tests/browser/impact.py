@@ -84,7 +84,8 @@ def test_the_dialog_says_for_whom_a_wall_stops_and_what_a_replacement_cannot_do(
     for screen in ("bar-1", "bar-2", "bar-3", "lounge-1", "tablet"):
         can = ["power"] if screen == "tablet" else ["power", "tile", "volume"]
         venue.crowd.add(screen, "consumer", "Tablet" if screen == "tablet" else f"TV {screen[-1]}", can=can)
-    venue.control.wait_heard("bar-1", "bar-2", "bar-3", "lounge-1", "tablet")
+    venue.crowd.add("tablet-2", "consumer", "Tablet")
+    venue.control.wait_heard("tablet-2", "bar-1", "bar-2", "bar-3", "lounge-1", "tablet")
     venue.put("rooms", "Bar", screens=["bar-*"])
     venue.put("rooms", "Lounge", screens=["lounge-1"])
     venue.put("walls", "Big", layout="1x2", screens=["bar-1", "bar-2"])
@@ -112,7 +113,7 @@ def test_the_dialog_says_for_whom_a_wall_stops_and_what_a_replacement_cannot_do(
         wait_device(venue, "bar-2", replaceable=True)
         open_device(admin, "bar-2")
         press(admin, "Replace")
-        choose(admin, "tablet (Tablet)")
+        choose(admin, "Tablet (tablet)")
         admin.press(".form-dialog .danger")
         admin.wait_text(WARNING, "Daily (for 1 of 3 screens)")
         admin.wait_text(WARNING, "These video walls will stop working: Big (completely).")

@@ -105,7 +105,8 @@ function screenState(screen) {
     ? askedText(screen, asked)
     : screen.shows === null
       ? "No source"
-      : (isUncontrolled(screen) ? "Last showed " : "Showing ") + sourceName(screen.shows);
+      : (screen.kind === "usb" ? "Using " : isUncontrolled(screen) ? "Last showed " : "Showing ") +
+        sourceName(screen.shows);
   return { severity: detail ? "amber" : null, label, detail, icon: detail ? "warning" : null, picture: screen.shows };
 }
 

@@ -135,8 +135,10 @@ const deviceDialogs = (() => {
   function askForSuccessor(gone, candidates) {
     const name = deviceName(gone);
     const table = tableOf(gone);
+    const isAmbiguous = (/** @type {Device} */ one) =>
+      candidates.some((other) => other !== one && deviceName(other) === deviceName(one));
     const textOf = (/** @type {Device} */ other) =>
-      deviceName(other) + (other.device ? " at " + plain(other.device) : "");
+      deviceName(other) + (other.device ? " at " + plain(other.device) : isAmbiguous(other) ? ` (${other.id})` : "");
     const select = selectOf([["", "Select a device"], ...candidates.map((other) => [other.id, textOf(other)])]);
     const usage = make("p", "form-problem");
     const hint = make(

@@ -50,7 +50,7 @@ function presetChannelsPart() {
     root,
     render(preset) {
       const rows = Object.entries(preset.channels).map(([id, channel]) => [
-        sourceName(id) + (model.sources.has(id) ? "" : " (removed)"),
+        presetSourceName(id),
         channelText(model.sources.get(id), channel),
       ]);
       setParts(list, JSON.stringify(rows), () =>

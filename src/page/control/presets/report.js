@@ -56,11 +56,17 @@ function presetReportView() {
 }
 
 /**
+ * A preset that an account sees has no source of another room, so an unknown one was removed.
+ * @param {string} id
+ */
+const presetSourceName = (id) => deviceName({ id }) + (model.sources.has(id) ? "" : " (removed)");
+
+/**
  * @param {string | null} id
  * @param {string} [suffix]
  * @returns {HTMLElement}
  */
 const presetSourceLabel = (id, suffix = "") =>
   id !== null && !model.sources.has(id)
-    ? make("span", "preset-source amber", `${sourceName(id)} (removed)${suffix}`)
+    ? make("span", "preset-source amber", presetSourceName(id) + suffix)
     : nest(make("span", "preset-source"), id === null ? "" : sourceMark(id), sourceName(id) + suffix);
