@@ -70,8 +70,12 @@ static void hand_over_presets(struct yk_call *call, const struct yk_device *gone
             }
             json_decref(handed);
         }
-        if (has_changed) {
-            json_object_set(yk_call_edit(call, "salvos", name), "lines", lines);
+        if (has_changed) { /* yk_call_edit would copy all the old lines */
+            json_t *edited = json_pack("{s:O, s:o*}", "lines", lines, "channels",
+                                       json_copy(json_object_get(preset, "channels")));
+
+            json_object_update_missing(edited, preset);
+            yk_call_put(call, "salvos", name, edited);
         }
         json_decref(lines);
         if (channel != NULL) {
