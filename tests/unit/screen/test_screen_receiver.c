@@ -83,6 +83,65 @@ START_TEST(keyframes_are_found_by_content_at_any_offset)
 }
 END_TEST
 
+/* Sends a frame of three packets, which ends with `tail`. */
+static void send_with_tail(struct yk_slice picture, struct yk_slice tail)
+{
+    uint8_t frame[512];
+
+    memset(frame, '.', sizeof frame);
+    memcpy(frame, picture.data, picture.size);
+    memcpy(frame + sizeof frame - tail.size, tail.data, tail.size);
+    mux.now += 40 * YK_MS;
+    mux_send_tables();
+    mux_send_frame((struct mux_track){VIDEO, .frame = {frame, sizeof frame}});
+}
+
+START_TEST(parameter_sets_may_end_the_frame_before_their_keyframe)
+{
+    const struct {
+        uint8_t type;
+        struct yk_slice delta, parameters, key;
+    } codecs[] = {
+        {0x1b, BYTES(H264_DELTA), BYTES(H264_SPS), BYTES("\0\0\1\x65\x88..")},
+        {0x24, BYTES("\0\0\1\2\1.."), BYTES("\0\0\1\x42\1sps"), BYTES("\0\0\1\x26\1..")},
+        {0x02, BYTES("\0\0\1\0\0\x17."), BYTES("\0\0\1\xb3..."), BYTES("\0\0\1\0\0\x0f.")},
+    };
+
+    for (size_t i = 0; i < sizeof codecs / sizeof *codecs; i++) {
+        mux_start();
+        video->type = codecs[i].type;
+        send_with_tail(codecs[i].key, BYTES(""));
+        mux.flags = RANDOM_ACCESS; /* it says nothing about the next frame */
+        send_with_tail(codecs[i].delta, codecs[i].parameters);
+        send_with_tail(codecs[i].delta, BYTES(""));
+        send_with_tail(codecs[i].delta, codecs[i].parameters);
+        ck_assert_uint_eq(mux_read(), 0);
+        send_with_tail(codecs[i].key, BYTES(""));
+        ck_assert_uint_eq(mux_read(), MUX_OWN_PACKETS + 6);
+
+        send_with_tail(codecs[i].delta, BYTES(""));
+        send_with_tail(codecs[i].delta, codecs[i].parameters);
+        send_with_tail(codecs[i].key, BYTES(""));
+        ck_assert_uint_eq(mux_read(), 9);
+        ck_assert_uint_eq(mux_facts()->key_frame_ms, 120);
+    }
+}
+END_TEST
+
+START_TEST(early_parameter_sets_are_kept_only_for_a_bounded_number_of_packets)
+{
+    mux_start();
+    send_with_tail(BYTES(H264_DELTA), BYTES(H264_SPS));
+    for (size_t i = 0; i < YK_REMUX_STAGED_MAX; i++) {
+        mux_send(video_packet());
+    }
+    send_with_tail(BYTES("\0\0\1\x65\x88.."), BYTES(""));
+    ck_assert_uint_eq(mux_read(), 0);
+    send_with_tail(BYTES(H264_KEY), BYTES(""));
+    ck_assert_uint_eq(mux_read(), MUX_OWN_PACKETS + 3);
+}
+END_TEST
+
 START_TEST(a_stream_without_keyframes_starts_after_three_seconds)
 {
     mux_start();
@@ -237,18 +296,21 @@ END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {a_stream_starts_at_a_keyframe,
-                                  keyframes_are_found_by_content_at_any_offset,
-                                  a_stream_without_keyframes_starts_after_three_seconds,
-                                  lost_packets_are_counted,
-                                  a_truncated_packet_is_dropped,
-                                  a_second_sender_waits_until_the_first_is_silent,
-                                  a_live_stream_resumes_at_a_requested_keyframe_after_an_outage,
-                                  a_gap_between_keyframes_does_not_count_while_they_come_on_request,
-                                  a_cut_sender_is_replaced_at_once,
-                                  a_sender_without_video_gives_way_to_one_with_a_stream,
-                                  a_full_buffer_restarts_the_stream_at_a_keyframe,
-                                  NULL};
+    const TTest *const tests[] = {
+        a_stream_starts_at_a_keyframe,
+        keyframes_are_found_by_content_at_any_offset,
+        parameter_sets_may_end_the_frame_before_their_keyframe,
+        early_parameter_sets_are_kept_only_for_a_bounded_number_of_packets,
+        a_stream_without_keyframes_starts_after_three_seconds,
+        lost_packets_are_counted,
+        a_truncated_packet_is_dropped,
+        a_second_sender_waits_until_the_first_is_silent,
+        a_live_stream_resumes_at_a_requested_keyframe_after_an_outage,
+        a_gap_between_keyframes_does_not_count_while_they_come_on_request,
+        a_cut_sender_is_replaced_at_once,
+        a_sender_without_video_gives_way_to_one_with_a_stream,
+        a_full_buffer_restarts_the_stream_at_a_keyframe,
+        NULL};
 
     return suite_main("screen receiver", tests);
 }

@@ -7,6 +7,15 @@
 
 #include "screen/ts/framing.h"
 
+/* Parameter sets belong to the next picture, so an earlier one without them no longer counts. */
+static void see_parameters(struct yk_keyframe_scan *scan)
+{
+    if (scan->entry == YK_ENTRY_NONE) {
+        *scan = (struct yk_keyframe_scan){.is_reopened = true};
+    }
+    scan->has_parameters = true;
+}
+
 static void see_picture(struct yk_keyframe_scan *scan, bool is_intra)
 {
     enum yk_keyframe_entry entry = YK_ENTRY_NONE;
@@ -27,7 +36,9 @@ static void see_h264(struct yk_keyframe_scan *scan, const uint8_t unit[3])
 {
     uint8_t type = h264nalst_get_type(unit[0]);
 
-    scan->has_parameters |= type == H264NAL_TYPE_SPS;
+    if (type == H264NAL_TYPE_SPS) {
+        see_parameters(scan);
+    }
     scan->is_marked |= type == H264NAL_TYPE_SEI && unit[1] == H264SEI_RECOVERY_POINT;
     if (type >= H264NAL_TYPE_NONIDR && type <= H264NAL_TYPE_IDR) {
         see_picture(scan, type == H264NAL_TYPE_IDR || is_h264_intra_slice(unit[1]));
@@ -38,7 +49,9 @@ static void see_hevc(struct yk_keyframe_scan *scan, const uint8_t unit[3])
 {
     uint8_t type = h265nalst_get_type(unit[0]);
 
-    scan->has_parameters |= type == H265NAL_TYPE_SPS;
+    if (type == H265NAL_TYPE_SPS) {
+        see_parameters(scan);
+    }
     scan->is_marked |= type == H265NAL_TYPE_PREF_SEI && unit[2] == H264SEI_RECOVERY_POINT;
     if (type < H265NAL_TYPE_VPS) {
         see_picture(scan, type >= H265NAL_TYPE_BLA_W_LP && type <= H265NAL_TYPE_CRA);
@@ -47,7 +60,9 @@ static void see_hevc(struct yk_keyframe_scan *scan, const uint8_t unit[3])
 
 static void see_mpeg2(struct yk_keyframe_scan *scan, const uint8_t unit[3])
 {
-    scan->has_parameters |= unit[0] == MP2VSEQ_START_CODE;
+    if (unit[0] == MP2VSEQ_START_CODE) {
+        see_parameters(scan);
+    }
     if (unit[0] == MP2VPIC_START_CODE) {
         see_picture(scan, (unit[2] >> 3 & 7) == MP2VPIC_TYPE_I);
     }

@@ -16,7 +16,8 @@ struct yk_keyframe_scan {
     enum yk_keyframe_entry entry;
     uint64_t window; /* the last bytes, inverted so that the initial zeros are not a start code */
     bool has_parameters, is_marked;
+    bool is_reopened; /* parameter sets have followed a picture that had none */
 };
 
-/* Scans the next video packet and updates `entry`, which only ever rises. */
+/* Scans the next video packet and updates `entry`, which falls only when the scan is reopened. */
 void yk_keyframe_scan(struct yk_keyframe_scan *scan, enum yk_codec codec, const uint8_t *packet);

@@ -186,12 +186,14 @@ static bool needs_start(const struct yk_remux *remux)
 }
 
 /* Keeps and scans the packets of a frame. Returns false when the frame is of no further interest.
- * Parameter sets may have a PES packet of their own, or follow other frames within one. */
+ * Parameter sets may have a PES packet of their own, or follow other frames within one, even at
+ * its end. */
 static bool stage(struct yk_remux *remux, const uint8_t *packet)
 {
     bool is_decided = remux->scan.entry != YK_ENTRY_UNDECIDED;
+    bool is_finished = is_decided && !needs_start(remux) && !remux->has_early_parameters;
 
-    if (remux->staged_count == YK_REMUX_STAGED_MAX || (is_decided && !needs_start(remux))) {
+    if (remux->staged_count == YK_REMUX_STAGED_MAX || is_finished) {
         remux->staged_count = 0;
     }
     if (ts_get_unitstart(packet) &&
@@ -203,6 +205,7 @@ static bool stage(struct yk_remux *remux, const uint8_t *packet)
     }
     memcpy(remux->staged[remux->staged_count++], packet, YK_TS_SIZE);
     yk_keyframe_scan(&remux->scan, remux->tracks[YK_SLOT_VIDEO].codec, packet);
+    remux->has_early_parameters |= remux->scan.is_reopened;
     return true;
 }
 

@@ -20,14 +20,15 @@ struct yk_remux {
     bool wants_restart;                  /* at the next keyframe; set by the caller */
     bool has_jumped;                     /* its video timestamps were discontinuous */
     bool has_audio_started;
-    bool has_new_audio;    /* was written; the caller clears this */
-    bool has_audio_ended;  /* the player must stop waiting for the audio track */
-    bool is_marked_whole;  /* by the last marker */
-    bool has_whole_frames; /* the same for the current stream: its demuxer needs no parser */
-    bool has_608;          /* the video has carried ATSC captions */
-    int video_counter;     /* of the last packet of an unfinished frame; -1: none */
-    uint64_t frames;       /* written */
-    yk_time waiting_since; /* for a keyframe; 0: no video yet */
+    bool has_new_audio;        /* was written; the caller clears this */
+    bool has_audio_ended;      /* the player must stop waiting for the audio track */
+    bool is_marked_whole;      /* by the last marker */
+    bool has_whole_frames;     /* the same for the current stream: its demuxer needs no parser */
+    bool has_608;              /* the video has carried ATSC captions */
+    bool has_early_parameters; /* they have followed a frame, so all frames are scanned whole */
+    int video_counter;         /* of the last packet of an unfinished frame; -1: none */
+    uint64_t frames;           /* written */
+    yk_time waiting_since;     /* for a keyframe; 0: no video yet */
     yk_time key_at, key_interval;
 
     struct yk_keyframe_scan scan;
