@@ -7,6 +7,7 @@ import case
 from agent import Agent
 from appliance import Appliance
 from appliance_rack import NETWORK, Rack
+from clock import Clock
 from display_site import boot, mark_file, mark_of, output, reload, screen, set_power, skip_boot_wait, wait_display
 from lab import Lab, wait_for
 
@@ -198,6 +199,30 @@ def test_an_expired_off_is_dropped_without_a_fault(lab: Lab) -> None:
     tv.start().process.wait_log("the power command expired")
     case.equal(commands_so_far(tv, device), [], "commands")
     wait_display(tv, "unknown")
+
+
+def test_an_expired_off_is_a_fault_after_a_lost_network_but_not_after_a_power_cut(lab: Lab) -> None:
+    clock = Clock(lab, "site")
+    device = Appliance(lab.host("receiver"), role="decoder", port=80)
+    tv = case.decoder(lab, "tv", start=False, driver={"type": "jap", "host": device.address, "hdmi_input": 0})
+    tv.start(env=clock.env)
+
+    def set_on_clock(power: str) -> None:
+        case.exits(tv.yoke("set", "tv", f"power={power}", "--timeout", "40", env=clock.env), 0, power)
+
+    for night, (uptime, faults) in enumerate((("0:01:30", []), ("9:00:00", ["display-not-switched"])), 1):
+        set_on_clock("on")
+        wait_for("the TV is on", lambda count=night: tv.process.log().count("sent the power command") == count)
+        device.give_up_address()
+        wait_display(tv, "unknown", "device-offline")
+        set_on_clock("off")
+        wait_for("the driver has the command", lambda: mark_of(tv).get("expires_at"))
+        clock.leap(2 * 3600)
+        device.uptime = uptime
+        device.take_address(device.address)
+        wait_for("the expiry", lambda count=night: tv.process.log().count("power command expired") == count, 60)
+        wait_display(tv, "unknown", *faults)
+    case.equal(device.cec, ["on", "on"], "commands")
 
 
 def test_an_expired_on_is_a_fault_and_is_not_sent(lab: Lab) -> None:

@@ -6,6 +6,7 @@
 #include "core/wire/identify_event.h"
 #include "core/wire/json.h"
 #include "core/wire/times.h"
+#include "drivers/jap/uptime.h"
 #include "media/preview.h"
 
 #define UNREACHED_PAUSE (2 * YK_SECOND)
@@ -44,7 +45,7 @@ void yk_jap_controls_power(struct yk_jap_controls *controls, bool is_on, yk_time
 {
     controls->is_on = is_on;
     controls->power_expires_at = expires_at;
-    controls->is_power_taken = false;
+    controls->is_power_taken = controls->has_kept_power = false;
     if (is_on) {
         controls->power_step = controls->hdmi_input != 0 ? on_and_select : only_on;
     } else {
@@ -63,6 +64,15 @@ void yk_jap_controls_cancel_power(struct yk_jap_controls *controls)
 bool yk_jap_controls_is_power_pending(const struct yk_jap_controls *controls)
 {
     return controls->jobs[YK_JAP_POWER].progress == YK_JAP_WORKING && !controls->is_power_taken;
+}
+
+void yk_jap_controls_uptime(struct yk_jap_controls *controls, uint32_t uptime_s, yk_time now)
+{
+    if (!yk_jap_controls_is_power_pending(controls)) {
+        controls->heard_at = now;
+    }
+    controls->has_kept_power = controls->heard_at != 0 && uptime_s != YK_JAP_UPTIME_UNKNOWN &&
+                               uptime_s >= (now - controls->heard_at) / YK_SECOND;
 }
 
 /* Only a volume of 0 is silent. */
@@ -263,10 +273,13 @@ bool yk_jap_controls_next(struct yk_jap_controls *controls, yk_time now, enum yk
     bool is_found = false;
 
     /* Selecting the input expires too, because it wakes many TVs. An "off" expires only while the
-     * device is offline, usually because it has lost its power together with the TV. */
+     * device is offline, usually because it has lost its power together with the TV. If it has
+     * lost only its network, the TV is still as it was. */
     if (power->progress == YK_JAP_WORKING && now >= controls->power_expires_at) {
+        bool is_tv_wrong = controls->is_on || (controls->has_kept_power && !controls->was_off);
+
         power->progress = controls->is_power_taken ? YK_JAP_DONE
-                          : controls->is_on        ? YK_JAP_FAILED
+                          : is_tv_wrong            ? YK_JAP_FAILED
                                                    : YK_JAP_UNUSED;
     }
     for (size_t i = 0; i < YK_JAP_CONTROL_END; i++) {
@@ -381,6 +394,7 @@ static void next_power_step(struct yk_jap_controls *controls, yk_time now)
 
     if (job->ask == YK_JAP_ASK_POWER && !controls->is_power_taken) {
         controls->is_power_taken = true;
+        controls->was_off = !controls->is_on;
         controls->power_expires_at =
             yk_earlier(controls->power_expires_at, now + YK_JAP_POWER_FOLLOW_UP);
     }

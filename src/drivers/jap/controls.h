@@ -54,6 +54,9 @@ struct yk_jap_controls {
     bool selects_before_off; /* set by the owner after yk_jap_controls_init */
     bool is_on;
     bool is_power_taken; /* the device has accepted the first "on" or "off" */
+    bool was_off;        /* the last power command that it has accepted is "off" */
+    bool has_kept_power; /* its uptime reaches back to `heard_at` */
+    yk_time heard_at;    /* its last description while no power command was pending; 0: none */
     yk_time power_expires_at;
     const struct yk_jap_power_step *power_step; /* the one in progress */
     int volume, volume_read; /* wanted and as last read: 0 to 100, or YK_JAP_NO_VOLUME */
@@ -67,13 +70,15 @@ struct yk_jap_controls {
 
 void yk_jap_controls_init(struct yk_jap_controls *controls, uint8_t hdmi_input);
 
-/* Switches the TV, even if the last command was the same. If it is not sent in time, "on" fails
- * and "off" is dropped. */
+/* Switches the TV, even if the last command was the same. If it is not sent in time, it fails;
+ * but "off" is dropped unless the TV has probably stayed on. */
 void yk_jap_controls_power(struct yk_jap_controls *controls, bool is_on, yk_time expires_at);
 /* Withdraws that command, or forgets that it failed. */
 void yk_jap_controls_cancel_power(struct yk_jap_controls *controls);
 /* True until the device has taken that command, or it has failed. */
 bool yk_jap_controls_is_power_pending(const struct yk_jap_controls *controls);
+/* The device has described itself, with this uptime; see uptime.h. */
+void yk_jap_controls_uptime(struct yk_jap_controls *controls, uint32_t uptime_s, yk_time now);
 /* Keeps reading the analog output's volume, and corrects it unless that is YK_JAP_NO_VOLUME. */
 void yk_jap_controls_volume(struct yk_jap_controls *controls, int volume);
 /* The device saves its rotation, so it is written only if it reads back differently. The same

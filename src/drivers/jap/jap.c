@@ -230,6 +230,7 @@ static void device_answered(struct jap *self, const struct yk_jap_answer *answer
         }
         self->described.uptime_s = answer->device.uptime_s;
         self->described.uptime_at = uv_hrtime();
+        yk_jap_controls_uptime(&self->controls, answer->device.uptime_s, uv_hrtime());
         yk_jap_tuner_answer(&self->tuner, answer, uv_hrtime());
     } else if (result.verdict == YK_IDENTITY_UNDECIDED) {
         yk_jap_tuner_postpone(&self->tuner, uv_hrtime());

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "drivers/jap/controls.h"
+#include "drivers/jap/uptime.h"
 #include "lib/suite.h"
 
 static struct yk_jap_controls controls;
@@ -160,6 +161,52 @@ START_TEST(power_is_pending_until_the_device_takes_it_and_nothing_is_sent_after_
         ck_assert(!yk_jap_controls_next(&controls, now, &asked, body));
         expect_end(YK_JAP_POWER, is_on ? YK_JAP_FAILED : YK_JAP_UNUSED);
     }
+}
+END_TEST
+
+/* The device is last heard at 00:30. Close runs at 01:00, and the device returns at 09:00. */
+static void miss_close(uint32_t uptime_s)
+{
+    char body[YK_JAP_COMMAND_MAX];
+
+    yk_jap_controls_uptime(&controls, 50000, now);
+    now += YK_HOUR / 2;
+    yk_jap_controls_power(&controls, false, now + YK_HOUR);
+    now += 8 * YK_HOUR;
+    yk_jap_controls_uptime(&controls, uptime_s, now);
+    ck_assert(!yk_jap_controls_next(&controls, now, &asked, body));
+}
+
+static void switch_tv(bool is_on)
+{
+    yk_jap_controls_power(&controls, is_on, YK_TIME_NEVER);
+    expect(0, YK_JAP_ASK_POWER, is_on ? "on" : "off");
+    succeed(0);
+}
+
+START_TEST(an_expired_off_fails_only_if_the_tv_has_stayed_on)
+{
+    static const struct {
+        bool was_on;
+        uint32_t uptime_s;
+        enum yk_jap_progress progress;
+    } nights[] = {
+        {true, 80600, YK_JAP_FAILED},  /* it has lost only its network */
+        {false, 80600, YK_JAP_UNUSED}, /* and the TV was already off */
+        {true, 40, YK_JAP_UNUSED},     /* the power is cut each night */
+        {true, 29700, YK_JAP_UNUSED},  /* it has restarted at 00:45 */
+        {true, YK_JAP_UPTIME_UNKNOWN, YK_JAP_UNUSED},
+        {true, 80600, YK_JAP_FAILED},
+    };
+
+    begin(0);
+    for (size_t i = 0; i < sizeof nights / sizeof *nights; i++) {
+        switch_tv(nights[i].was_on);
+        miss_close(nights[i].uptime_s);
+        expect_end(YK_JAP_POWER, nights[i].progress);
+    }
+    miss_close(80600); /* an "off" that has expired does not count as accepted */
+    expect_end(YK_JAP_POWER, YK_JAP_FAILED);
 }
 END_TEST
 
@@ -416,6 +463,7 @@ int main(void)
         an_answer_to_an_older_value_does_not_count,
         retries_are_bounded_but_wait_for_an_unreachable_device,
         power_is_pending_until_the_device_takes_it_and_nothing_is_sent_after_its_expiry,
+        an_expired_off_fails_only_if_the_tv_has_stayed_on,
         a_withdrawn_power_command_is_not_repeated,
         a_model_without_cec_is_asked_once,
         a_new_model_gets_a_refused_rotation_only_if_it_is_still_set,
