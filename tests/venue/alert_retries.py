@@ -1,12 +1,17 @@
 """When a failed alert is tried again, with real connections. The server's clock leaps over the pauses."""
 
+import contextlib
+import http.server
+import itertools
+import socket
+import threading
 import time
 
 import case
 from case import equal, true
 from clock import Clock
 from control import Control
-from lab import Lab, wait_for
+from lab import DEADLINE_S, Host, Lab, wait_for
 from mail_server import MailServer
 from webhook import DIRECT, Webhook
 
@@ -75,3 +80,60 @@ def test_a_destination_that_may_have_the_message_keeps_the_growing_pause(lab: La
     site.leap(60)
     site.leap(60)
     equal(site.copies(), before, "the copies")
+
+
+class Proxy(http.server.HTTPServer):
+    """It answers each CONNECT with the next status, and then hangs up. So with 200, the TLS handshake fails."""
+
+    def __init__(self, host: Host, statuses: list[int]) -> None:
+        with host.entered():
+            super().__init__(("127.0.0.1", 0), Tunnel)
+        self.statuses = itertools.cycle(statuses)
+        self.ended = threading.Semaphore(0)  # counts the attempts that the client has given up
+        self.env = {"no_proxy": "", "https_proxy": f"http://127.0.0.1:{self.server_port}"}
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+
+class Tunnel(http.server.BaseHTTPRequestHandler):
+    server: Proxy
+
+    def do_CONNECT(self) -> None:
+        self.send_response_only(next(self.server.statuses))
+        self.end_headers()
+        with contextlib.suppress(OSError):
+            self.connection.shutdown(socket.SHUT_WR)
+            self.rfile.read()
+        self.server.ended.release()
+
+
+def fail_behind_proxy(lab: Lab, statuses: list[int], attempts: int, pause_s: int) -> Control:
+    """Returns the server when its one alert has failed so many times, with pauses of about `pause_s` or less."""
+    clock, office = Clock(lab, "site"), lab.host("office")
+    proxy = Proxy(office, statuses)
+    source = case.encoder(lab, "sat", office, start=False).start(env=clock.env)
+    alerts = {"after_s": 5, "webhook": "https://chat.example/hook"}
+    control = Control(office, alerts=alerts).start({**proxy.env, **clock.env})
+    control.wait_heard("sat")
+    source.process.end()
+    true(proxy.ended.acquire(timeout=60), "the first attempt")
+
+    def is_retried(patience_s: float) -> bool:
+        control.call("GET", "/alerts")
+        clock.leap(pause_s)
+        control.call("GET", "/alerts")  # wakes the server
+        return proxy.ended.acquire(timeout=patience_s)
+
+    for attempt in range(2, attempts + 1):
+        # The first leap may have come before the server began its pause.
+        true(is_retried(1) or is_retried(DEADLINE_S), f"attempt {attempt}")
+    return control
+
+
+def test_an_alert_outlasts_an_outage_behind_a_proxy(lab: Lab) -> None:
+    control = fail_behind_proxy(lab, [502, 503, 200], attempts=24, pause_s=60)
+    equal(control.call("GET", "/alerts")["queued"], 1, "the alerts that wait")
+
+
+def test_a_login_that_the_proxy_rejects_is_not_repeated_for_days(lab: Lab) -> None:
+    control = fail_behind_proxy(lab, [407, 403], attempts=20, pause_s=900)
+    wait_for("the alert is dropped", lambda: control.call("GET", "/alerts")["queued"] == 0)

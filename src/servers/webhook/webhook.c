@@ -39,6 +39,16 @@ static int note_connected(void *is_connected, char *ip, char *own_ip, int port, 
     return CURL_PREREQFUNC_OK;
 }
 
+/* The pause must grow after these, because repeated logins can lock an account. */
+static bool has_proxy_rejected(CURL *curl)
+{
+    long status = 0, socks_error = CURLPX_OK;
+
+    curl_easy_getinfo(curl, CURLINFO_HTTP_CONNECTCODE, &status);
+    curl_easy_getinfo(curl, CURLINFO_PROXY_ERROR, &socks_error);
+    return (status >= 400 && status < 500) || socks_error == CURLPX_USER_REJECTED;
+}
+
 /* libcurl's detailed messages name the host, so only its fixed ones are used. */
 static void explain(struct yk_send_result *result, const struct wording *words, CURLcode code,
                     const struct yk_webhook_reason *reason)
@@ -113,7 +123,9 @@ static void perform(const struct yk_webhook_request *request, const struct wordi
     if (!yk_transfer_explain_refusal(&transfer, words->subject, words == &webhook, result)) {
         explain(result, words, code, &reason);
     }
-    result->is_unsent = result->is_unreachable && !is_connected;
+    /* During an outage, a proxy or a router may answer in the service's place. */
+    result->is_unsent = !is_connected && !result->is_permanent && !has_proxy_rejected(curl);
+    result->is_unreachable |= result->is_unsent;
     curl_easy_cleanup(curl);
     curl_slist_free_all(headers);
 }
