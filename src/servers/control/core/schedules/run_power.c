@@ -41,6 +41,26 @@ static json_t *powers_of(struct yk_control *control, const char *name)
     return powers;
 }
 
+bool yk_has_opening(struct yk_control *control)
+{
+    struct yk_timetable *timetable = yk_scheduler_timetable(control);
+
+    for (size_t i = 0; i < timetable->count; i++) {
+        if (!timetable->entries[i].is_enabled) {
+            continue;
+        }
+
+        struct yk_targets targets = yk_timetable_targets(control, &timetable->entries[i]);
+
+        for (const struct yk_target *at = targets.list, *end = at + targets.count; at < end;) {
+            if (read_power(&at, end) == YK_POWER_ON) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static void add_run(struct yk_waiting_runs *waiting, struct yk_control *control,
                     const struct yk_due_run *run)
 {
