@@ -160,6 +160,31 @@ START_TEST(a_dead_opening_is_one_alert_until_the_power_returns)
 }
 END_TEST
 
+START_TEST(a_dead_opening_ends_when_no_enabled_schedule_switches_a_tv_on)
+{
+    static const char *const edits[] = {
+        "root DELETE /schedules/again", "marc PUT /schedules/again {'enabled':false}",
+        "root PUT /salvos/Open {'lines':[{'screen':'room:Bar','source':'sat'}]}"};
+
+    for (size_t i = 0; i < sizeof edits / sizeof *edits; i++) {
+        open_bar();
+        trace_add_schedules();
+        CALL("marc PUT /schedules/again {'salvo':'Open','times':['10:00']," DAILY "}", "ok");
+        close_and_cut_power();
+        pass_from(OPENING);
+        POSTED(DEAD_OPENING);
+        CALL("root DELETE /schedules/open", "ok");
+        pass_from("2027-01-15T23:00:00Z");
+        POSTED("");
+        CALL(edits[i], "ok");
+        pass(3 * MINUTE);
+        POSTED("resolved schedule-failed  / tv-1 tv-2 tv-10");
+        pass_from("2027-01-16T10:00:00Z");
+        POSTED("");
+    }
+}
+END_TEST
+
 START_TEST(an_opening_that_a_dead_site_has_missed_raises_no_second_alert)
 {
     open_bar();
@@ -198,6 +223,9 @@ START_TEST(a_source_opens_a_tv_with_automatic_power_and_no_other)
         pass(MINUTE);
         pass_from(OPENING);
         POSTED(is_auto ? DEAD_OPENING : "");
+        trace_restart();
+        pass(3 * MINUTE);
+        ck_assert_ptr_null(strstr(list_posts(), "schedule-failed"));
     }
 }
 END_TEST
@@ -317,6 +345,7 @@ int main(void)
         only_a_tv_that_was_last_seen_on_counts_against_its_setting,
         a_close_after_the_failure_still_excuses_it,
         a_dead_opening_is_one_alert_until_the_power_returns,
+        a_dead_opening_ends_when_no_enabled_schedule_switches_a_tv_on,
         an_opening_that_a_dead_site_has_missed_raises_no_second_alert,
         a_source_opens_a_tv_with_automatic_power_and_no_other,
         an_opening_that_nobody_expects_raises_nothing,

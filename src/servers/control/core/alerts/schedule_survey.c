@@ -245,10 +245,11 @@ static void survey_unanswered(const struct yk_control *control, struct yk_tracke
 }
 
 /* No run starts while no node is heard, so the screens that it would switch on stay off on purpose.
- * The problem lasts until runs can start, even if this one has become too old by then. */
+ * The problem lasts until runs can start, even if this one has become too old by then, or until
+ * no schedule is left to open the site. */
 static void survey_waiting(struct yk_control *control, struct yk_tracker *tracker)
 {
-    if (yk_scheduler_delay(control) == NULL) {
+    if (yk_scheduler_delay(control) == NULL || !yk_has_opening(control)) {
         return;
     }
 
