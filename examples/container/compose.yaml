@@ -2,6 +2,7 @@
 x-common: &common
   image: localhost/yoke
   network_mode: host  # multicast does not cross a container bridge
+  env_file: zone.env  # TZ, the name of the site's time zone
   read_only: true
   cap_drop: [ALL]
   restart: always  # Podman starts no other containers after a boot

@@ -2,11 +2,13 @@
 
 import os
 import pathlib
+import re
 import subprocess
 import time
 
 import agent
 import case
+import manual
 from case import equal, true
 from control import Control
 from lab import TOOL_LIMIT_S, Lab, environment
@@ -44,6 +46,29 @@ def test_a_stored_zone_counts_at_once_and_after_a_restart(lab: Lab) -> None:
     equal(next_run(), "03:00", "the run after a restart")
     control.call("PUT", "/site", {"time_zone": None})
     equal(next_run(), "08:00", "the run in the host's zone again")
+
+
+def container_environment(heading: str) -> dict[str, str]:
+    """What the first command of that section of the manual gives to the containers."""
+    (block,) = manual.blocks("docs/install/containers.md", heading)
+    ((name, value, path),) = re.findall(r"\Aecho (\w+)=(\S+) >(\S+)\n", block)
+    equal(re.findall(r"env_file: (\S+)", manual.text("examples/container/compose.yaml")), [path], "the file")
+    return {name: value}
+
+
+def test_a_container_gets_its_zone_from_the_recipe(lab: Lab) -> None:
+    control = Control(lab.host("office")).start({"TZ": "UTC"})
+    control.call("PUT", "/salvos/Close", {"lines": [{"screen": "*", "source": None}]})
+    date = f"{time.gmtime().tm_year + 2}-01-15"
+    control.call("PUT", "/schedules/closing", {"salvo": "Close", "date": date, "times": ["01:00"]})
+    for heading in ("Start the server", "Restore"):
+        control.process.end()
+        control.start(container_environment(heading))
+        equal(
+            control.call("GET", "/state")["site"]["schedule_time_zone"], "America/Chicago", f"the zone after {heading}"
+        )
+        due = time.gmtime(control.call("GET", "/schedules/closing")["next"])
+        equal(time.strftime("%F %H:%M", due), f"{date} 07:00", "the run, in UTC")
 
 
 def test_a_terminal_is_told_when_its_times_are_not_the_sites(lab: Lab) -> None:
