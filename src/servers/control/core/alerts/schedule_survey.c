@@ -249,7 +249,11 @@ static void survey_unanswered(const struct yk_control *control, struct yk_tracke
  * no schedule is left to open the site. */
 static void survey_waiting(struct yk_control *control, struct yk_tracker *tracker)
 {
-    if (yk_scheduler_delay(control) == NULL || !yk_has_opening(control)) {
+    const struct yk_tracked *problem = yk_problem_find(tracker, WAITING_KEY);
+    bool is_reported = problem != NULL && (problem->is_reported[YK_OUTLET_LOG] ||
+                                           problem->is_reported[YK_OUTLET_ALERTS]);
+
+    if (yk_scheduler_delay(control) == NULL || (is_reported && !yk_has_opening(control))) {
         return;
     }
 
