@@ -244,6 +244,8 @@ START_TEST(what_stops_only_for_staff_names_them_as_far_as_the_caller_may_know)
            "salvo Both 1/1 for anna sam, wall Main 1/1 for anna sam");
     IMPACT("root", PUT("/rooms/Yard", "{'screens':['patio','tv-*']}"), "");
     IMPACT("root", PUT("/accounts/ada", "{'rooms':['Yard']}"), "");
+    IMPACT("root", PUT("/salvos/All", "{'record':['*']}"), "salvo All 3/3 for anna sam");
+    IMPACT("root", PUT("/salvos/All", "{'record':['tv-1']}"), "");
 
     CALL("root PUT /salvos/Old "
          "{'lines':[{'screen':'room:Yard','source':'sat'},{'screen':'tv-1','source':'sat'}]}",

@@ -403,6 +403,11 @@ static bool has_device(const json_t *truth, const char *who, const char *id)
                      id) != NULL;
 }
 
+static bool has_preset(const json_t *truth, const char *who, const char *name)
+{
+    return find_item(json_object_get(truth, who), "salvos", "name", name) != NULL;
+}
+
 /* True if the preset or wall had the device by its ID. */
 static bool had_by_id(const struct trial *trial, const char *name, const char *id)
 {
@@ -447,15 +452,16 @@ static int count_lost(const struct trial *trial, const char *who, const char *na
 static void expect_record(json_t *expected, const struct trial *trial, const char *type,
                           const char *name)
 {
-    int lost = count_lost(trial, "root", name);
+    bool is_target = yk_text_is(trial->edit.target, name);
+    int lost = is_target ? 0 : count_lost(trial, "root", name);
     json_t *staff = json_object();
 
-    if (yk_text_is(trial->edit.target, name)) {
-        lost = 0;
-    }
-    for (size_t i = 1; i < COUNT(accounts) && !yk_text_is(trial->edit.target, name); i++) {
-        if (!yk_text_is(trial->edit.target, accounts[i]) &&
-            count_lost(trial, accounts[i], name) > 0) {
+    for (size_t i = 1; i < COUNT(accounts); i++) {
+        bool counts = is_target ? has_preset(trial->after, "root", name) &&
+                                      !has_preset(trial->after, accounts[i], name)
+                                : !yk_text_is(trial->edit.target, accounts[i]);
+
+        if (counts && count_lost(trial, accounts[i], name) > 0) {
             json_object_set(staff, accounts[i], json_true());
         }
     }

@@ -74,15 +74,18 @@ static void compare_schedule(struct yk_rehearsal *rehearsal, const struct yk_sch
 }
 
 /* Lists a preset or wall for everybody if root has the `loss`, and otherwise for the staff who lose
- * something. An edit lists neither the record that it names, nor one that it deletes. */
+ * something. The record that an edit names is listed only if it is a preset that staff no longer
+ * see, because its other losses are intended. */
 static void list_record(struct yk_rehearsal *rehearsal, const struct yk_impact_scope *scope,
                         const char *table, const char *name, struct yk_loss loss)
 {
-    if (yk_rehearsal_names(rehearsal, table, name) ||
-        yk_record(&rehearsal->after, table, name) == NULL) {
+    bool is_named = yk_rehearsal_names(rehearsal, table, name);
+
+    if (yk_record(&rehearsal->after, table, name) == NULL ||
+        (is_named && yk_text_is(table, YK_WALLS))) {
         return;
     }
-    if (loss.is_any) {
+    if (loss.is_any && !is_named) {
         yk_impact_list(rehearsal, table, name, loss);
     } else {
         yk_impact_compare_staff(rehearsal, has_changed(rehearsal, table, name) ? NULL : scope,

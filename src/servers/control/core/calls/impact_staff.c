@@ -1,5 +1,6 @@
 #include "control/core/calls/impact_staff.h"
 
+#include "control/core/access/visibility.h"
 #include "control/core/calls/impact_work.h"
 
 /* Adds what the caller may know of this account to an item's `only_for`. */
@@ -45,6 +46,12 @@ void yk_impact_compare_staff(struct yk_rehearsal *rehearsal, const struct yk_imp
         }
 
         struct yk_rights after = yk_rights_of(&rehearsal->after, account);
+
+        if (yk_rehearsal_names(rehearsal, table, name) &&
+            yk_view_type(&after, table, name) != NULL) {
+            continue;
+        }
+
         struct yk_loss loss = yk_impact_compare(rehearsal, yk_impact_work_of(before, table, name),
                                                 yk_impact_work_of(after, table, name), &after);
 
