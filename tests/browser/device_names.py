@@ -49,6 +49,16 @@ def remove_the_source(venue: Venue, admin: Person) -> None:
     admin.wait_text("#tab-log", "Replaced screen Window with Stock")
 
 
+def check_what_still_names_it(admin: Person) -> None:
+    admin.tab("monitoring")
+    expect(admin, "#tab-monitoring", "Sky")
+    admin.tab("schedules")
+    expect(admin, "#tab-schedules", "one of its sources was removed")
+    admin.tab("screens")
+    admin.does("Match", answer="Patio: has no screens")
+    admin.press("Dismiss")
+
+
 def test_no_message_dialog_or_tile_shows_a_generated_id(lab: Lab) -> None:
     venue = Venue(lab, {}, [])
     for node, name in ((TV, "TV"), (SPARE, "Stock"), (SKY, "Sky"), (PAYROLL, "Payroll")):
@@ -57,7 +67,13 @@ def test_no_message_dialog_or_tile_shows_a_generated_id(lab: Lab) -> None:
     venue.control.switch([TV], SKY)
     with venue.page("admin") as admin:
         rename_and_replace(venue, admin)
+        venue.put("rooms", "Patio", screens=[])
+        venue.put(
+            "salvos", "Match", lines=[{"screen": SPARE, "source": SKY}, {"screen": "room:Patio", "source": PAYROLL}]
+        )
+        venue.put("schedules", "Daily", salvo="Match", days=["mon"], times=["18:00"])
         remove_the_source(venue, admin)
+        check_what_still_names_it(admin)
         venue.control.switch([SPARE], PAYROLL)
 
         admin.open("about:blank")

@@ -27,7 +27,7 @@ const hasMember = (value, member) =>
  * a name or a host, which stays as it is. A dialog puts the label of a field from forMember() before `detail`.
  * @template {FormAnswer} Refusal
  * @param {Refusal} answer
- * @param {unknown} body of the request
+ * @param {unknown} [body] of the request
  * @returns {Refusal}
  */
 function withFieldLabel(answer, body) {

@@ -66,7 +66,8 @@ function deviceName({ id, name }, role = "device") {
   if (device) {
     return (device.room && device.room !== device.name ? nameText(device.room) + " " : "") + shortName(device);
   }
-  if (role === "source" && !hasAllRooms()) {
+  // A source that is not online may as well have been removed.
+  if (role === "source" && !hasAllRooms() && !screenList().some(({ verdict }) => verdict?.node === id && verdict.code === "source-offline")) {
     return HIDDEN_SOURCE;
   }
   return GENERATED_ID.test(id) ? "Unknown " + role : nameText(id);
@@ -108,7 +109,7 @@ function screensText(ids) {
   const chosen = new Set(ids);
   const isWhole = (screens) => screens.every((screen) => chosen.has(screen.id) || screen.kind !== "hdmi") &&
     screens.filter((screen) => screen.kind === "hdmi").length > 1;
-  const unknown = [joinNames([...chosen].filter((id) => !model.screens.has(id)).map(screenName))].filter(Boolean);
+  const unknown = [joinNames([...chosen].filter((id) => !model.screens.has(id)).map((id) => screenName(id.replace(ROOM_PREFIX, ""))))].filter(Boolean);
   const walls = wallNamesText([...chosen]);
   if (walls.names.length > 0 && walls.rest.length === 0) {
     return joinNames(walls.names);
@@ -252,7 +253,10 @@ function refusalText(line) {
     // With a reason, the screen has not announced its new source.
     return REJECTION_TEXTS.get("superseded") + (screen && !line.reason ? " to " + sourceName((screen.asked ?? { source: screen.shows }).source) : "");
   case "unknown": case "unknown-producer":
-    return screen ? REJECTION_TEXTS.get("unknown-producer") : given;
+    if (screen || (line.source && !model.sources.has(line.source))) {
+      return REJECTION_TEXTS.get("unknown-producer");
+    }
+    return namesSeveral(line.screen) ? "has no screens" : "this screen no longer exists";
   case "waiting":
     return isSettingResult(line) ? "offline, will change when it reconnects" : "offline, will switch when it reconnects";
   case "unanswered":

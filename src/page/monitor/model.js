@@ -45,7 +45,7 @@ const monitor = {
   monitor.notes = () => (monitor.state?.notes || []).filter((note) => !monitor.host.showsNote(note))
     .map((note) => ({ ...note, isGrave: SILENCE_NOTES.includes(note.what) }));
 
-  monitor.titleOf = (id) => monitor.nodes.get(id)?.title ?? plain(id);
+  monitor.titleOf = (id) => monitor.nodes.get(id)?.title ?? monitor.host.titleOf(id) ?? plain(id);
 
   monitor.troubled = () => [...monitor.nodes.values()].filter((node) => node.isTrouble).sort((a, b) => a.rank - b.rank);
 
@@ -103,7 +103,7 @@ const monitor = {
       ...node, ...LOOKS[look], look,
       word: (LOOKS[look].isTrouble && node.verdict?.label) || LOOKS[look].word || node.caution.label,
       rank: Object.keys(LOOKS).indexOf(look),
-      title: monitor.host.titleOf(node.id) || nameText(node.name || node.id),
+      title: monitor.host.titleOf(node.id, node.name) || nameText(node.name || node.id),
       reason: reasonOf(node),
       isScreen: node.role === "consumer",
       source: node.pairing?.producer ?? null,

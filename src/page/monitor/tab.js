@@ -6,7 +6,7 @@ addTab({
   may: hasAllRooms,
   build: (root) => monitor.build(root, {
     statePath: "api/v1/state?all",
-    titleOf: (id) => (model.screens.has(id) ? screenName(id) : model.sources.has(id) && sourceName(id)),
+    titleOf: (id, name) => deviceName({ id, name }),
     timeText: (unix) => timeText(unix, true),
     showsNote: (note) => model.notes.some((own) => own.what === note.what),
     authorOf,

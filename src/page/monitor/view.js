@@ -2,7 +2,7 @@
 //
 // The page around it (tab.js, snooper.js) gives monitor.build() a host:
 //   statePath         where the state is
-//   titleOf(id)       the name that a node has there, if it has one
+//   titleOf(id, name) what a node is called there, or null
 //   timeText(unix)    a time of day
 //   showsNote(note)   does that page show this note itself?
 //   authorOf(op)      optional: the account that made a switch

@@ -167,7 +167,7 @@
       return row.failed ? ["Not adopted", "", "bad"] : ["Adopted", "", "good"];
     }
     if (row.what === "box") {
-      return row.failed ? ["Failed", sentence(row.text ?? ""), "bad"] : ["Done", "", "good"];
+      return row.failed ? ["Failed", sentence(withFieldLabel({ text: row.text ?? "" }).text), "bad"] : ["Done", "", "good"];
     }
     if (row.what === "schedule") {
       return ["Not run", sentence(row.text), "bad"];
@@ -198,6 +198,8 @@
       return;
     }
     Object.assign(element, { row, names: ordered(), isDark });
+    // A problem has the names that its devices had then.
+    [...row.problem?.nodes ?? [], ...row.problem?.screens ?? []].filter(({ id }) => !findDevice(id)).forEach((gone) => model.former.set(gone.id, gone));
     const screens = screensText(row.problem ? idsOf(row.problem.screens) : row.lines.flatMap((line) => row.presentation ? line.screens ?? [] : line.screen));
     const sources = isSwitch(row) ? [...groupBy(row.lines.filter((line) => !isSettingResult(line)), (line) => line.source_hidden ?? line.source).values()].map(([line]) => line)
       : row.presentation ? [{ source: row.lines[0].screen }]

@@ -1,5 +1,6 @@
 #include "control/core/switching/preset_check.h"
 
+#include "base/box_id.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/preset_part.h"
 #include "control/core/model/preset_walk.h"
@@ -28,6 +29,13 @@ static const char *word_of(const struct yk_switch_line *line)
     return unknown != NULL ? unknown : line->screen.text;
 }
 
+/* Its name is gone with it, and a generated ID tells nobody anything. */
+static json_t *describe_removed(const char *role, const char *id)
+{
+    return yk_is_generated_id(id) ? json_sprintf("one of its %ss was removed", role)
+                                  : json_sprintf("%s %s was removed", role, id);
+}
+
 /* Returns a new string, or NULL. */
 static json_t *find_flaw(const struct yk_switch_line *line)
 {
@@ -43,14 +51,14 @@ static json_t *find_flaw(const struct yk_switch_line *line)
         source = word;
     }
     if (is_gone(control, source)) {
-        return json_sprintf("source %s was removed", source);
+        return describe_removed("source", source);
     }
     if (yk_room_in(word) != NULL) {
         return json_sprintf("room %s is empty, deleted or not accessible", yk_room_in(word));
     }
     if (is_gone(control, word)) {
-        return json_sprintf(yk_is_pattern(word) ? "%s matches no screen" : "screen %s was removed",
-                            word);
+        return yk_is_pattern(word) ? json_sprintf("%s matches no screen", word)
+                                   : describe_removed("screen", word);
     }
     return (line->result == YK_RESULT_REFUSED || yk_stays_forbidden(line)) && !is_passing(line)
                ? json_sprintf("%s: %s", yk_device_name(screen), yk_text_of(line->more, "text"))
