@@ -68,7 +68,7 @@ async function impactOf(edits) {
   const hidden =
     answer.hidden > 0 &&
     `This affects ${count(answer.hidden, "preset, schedule or wall", "presets, schedules or walls")} outside your rooms.`;
-  return { warning: [...lines, ...patternAdvice(answer.dependents), hidden].filter(Boolean).join("\n") };
+  return { warning: [...lines, ...patternAdvice(answer.dependents), hidden].filter(Boolean).join("\n\n") };
 }
 
 const removal = { isOpening: false };

@@ -22,7 +22,7 @@ const deviceDialogs = (() => {
    * @param {Device} gone
    */
   const leftToDo = ({ id, device, host, box }) =>
-    box !== id && model.screens.has(box)
+    box !== id && model.screens.has(box) && !isBoxOffline(box)
       ? ` To finish, remove it in the panel of ${screenName(box)}.`
       : device && !box
         ? ` To finish, run "yoke remove ${id}" on ${host ?? "the host that controls it"}.`
@@ -141,10 +141,14 @@ const deviceDialogs = (() => {
       deviceName(other) + (other.device ? " at " + plain(other.device) : isAmbiguous(other) ? ` (${other.id})` : "");
     const select = selectOf([["", "Select a device"], ...candidates.map((other) => [other.id, textOf(other)])]);
     const usage = make("p", "form-problem");
+    const exchange =
+      table === "screens"
+        ? `source of ${name}, and loses its own`
+        : `screens of ${name}. It keeps its own presets and screens, under the new name`;
     const hint = make(
       "p",
       "",
-      `The replacement takes over the name, number, room, presets, followers and ${table === "screens" ? "source" : "screens"} of ${name}, and loses its own.${leftToDo(gone)}`,
+      `The replacement takes over the name, number, room, presets, followers and ${exchange}.${leftToDo(gone)}`,
     );
     usage.setAttribute("role", "status");
     select.required = true;

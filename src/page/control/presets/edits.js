@@ -175,9 +175,7 @@ function askToRemovePresetRow(row, next) {
 }
 
 function deletePreset() {
-  confirmDelete(
-    "salvos",
-    openPreset().name,
-    "Panels and timers will no longer be able to run this preset. No screens are switched.",
-  );
+  const { name } = openPreset();
+  const users = presetSchedules(name).length > 0 ? "Its schedules, panels and timers" : "Panels and timers";
+  confirmDelete("salvos", name, `${users} will no longer be able to run this preset. No screens are switched.`);
 }
