@@ -51,7 +51,9 @@ def remove_the_source(venue: Venue, admin: Person) -> None:
 
 def check_what_still_names_it(admin: Person) -> None:
     admin.tab("monitoring")
-    expect(admin, "#tab-monitoring", "Sky")
+    admin.wait_text("#tab-monitoring", "Sky")
+    shown = admin.text("#tab-monitoring").replace(f"source {SKY} is offline", "")  # an agent's own words
+    true("box-" not in shown, f"no ID in: {shown}")
     admin.tab("schedules")
     expect(admin, "#tab-schedules", "one of its sources was removed")
     admin.tab("screens")
