@@ -361,12 +361,12 @@ class Host:
     def plug(self):
         command(["ip", "link", "set", self.leg, "up"])
 
-    def lose(self, percent, port):
-        """Of the datagrams that come in for `port`, this part is lost at random."""
+    def lose(self, percent, port, sender="0.0.0.0/0"):
+        """Of the datagrams that come in for `port` from `sender`, this part is lost at random."""
         need_nftables()
         self.run(["nft", "add table ip lab; flush table ip lab; "
                   "add chain ip lab in { type filter hook input priority 0; }; "
-                  f"add rule ip lab in udp dport {port} numgen random mod 100 offset 1 <= {percent} drop"])
+                  f"add rule ip lab in ip saddr {sender} udp dport {port} numgen random mod 100 offset 1 <= {percent} drop"])
 
     def throttle(self, kbits: int) -> None:
         """Limits the rate from the switch to this host."""

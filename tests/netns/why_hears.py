@@ -132,8 +132,8 @@ def test_no_healthy_node_fails_at_ten_percent_loss_and_no_rule_is_broken(lab):
         [agent.YOKE, "snoop", "--check", "--json", "--psk-file", rack.key_file, "--interface", "eth0"],
         agent.GROUP,
     )
-    for host in (rack.host, laptop):
-        host.lose(10, agent.PORT)
+    rack.host.lose(10, agent.PORT, laptop.address)  # a screen that missed its own source would not be healthy
+    laptop.lose(10, agent.PORT)
 
     def five_runs(screen):
         return [steps_of(exits(from_host(laptop, "why", screen, "--json"), 0, "why"))[0]["hears"] for _ in range(5)]
