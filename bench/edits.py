@@ -19,7 +19,9 @@ SCREENS, SOURCES, ROOMS, PRESETS = 900, 100, 90, 256
 DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
 AFTERMATH_S = 1.5  # for the save, and for the events of an open page
 QUIET_MS = 100  # of CPU time in AFTERMATH_S; the announcements alone take less
+STATE_READS = 3
 TURN = struct.Struct("q")
+STATE = ("GET", "/state", None)
 REMOVAL = {"number": None}
 
 Request = tuple[str, str, Any]
@@ -75,13 +77,27 @@ class Site:
         for number in range(len(self.rooms)):
             self.control.call("PUT", f"/accounts/staff-{number}", {"role": "staff", "rooms": [f"r{number}"]})
 
-    def longest_turn_ms(self, request: Request) -> float:
+    def longest_turn_ms(self, request: Request, has_aftermath: bool) -> float:
         """The most CPU time between two polls of the event loop, during the call and the work that it leaves."""
         with self.turns.open("r+b") as turns:
             turns.write(TURN.pack(0))
         self.control.call(*request)
-        self.wait_until_quiet()
+        if has_aftermath:
+            self.wait_until_quiet()
         return int(TURN.unpack(self.turns.read_bytes())[0]) / 1e6
+
+    def measure(self, name: str, requests: list[Request]) -> None:
+        """Each request is compared with reads just before it, because a virtual machine's speed drifts."""
+        pairs = []
+        for request in requests:
+            state_ms = statistics.median(self.longest_turn_ms(STATE, False) for _ in range(STATE_READS))
+            pairs.append((self.longest_turn_ms(request, True), state_ms))
+        say(
+            f"edit-{name}",
+            screens=len(self.screens) + 1,
+            turn_ms=statistics.median(turn_ms for turn_ms, _ in pairs),
+            states=statistics.median(turn_ms / state_ms for turn_ms, state_ms in pairs),
+        )
 
     def wait_until_quiet(self) -> None:
         assert self.control.process is not None
@@ -116,7 +132,6 @@ def checks(site: Site) -> dict[str, Request]:
 def repeatable() -> dict[str, Callable[[int], Request]]:
     """By the number of the round."""
     return {
-        "state": lambda _: ("GET", "/state", None),
         "note": lambda n: ("PUT", "/sources/src-3", {"note": f"Match {n}"}),
         "link": lambda _: ("PUT", "/accounts/manager", {"token": True}),
         "order-sources": lambda n: ("PUT", "/sources/src-3", {"place": n}),
@@ -155,13 +170,13 @@ def edits(args: argparse.Namespace) -> None:
         with Lab() as lab:
             site = Site(lab, divisor)
             site.wait_until_quiet()
-            figures = {
-                name: statistics.median(site.longest_turn_ms(request(n)) for n in range(min(args.rounds, 3)))
-                for name, request in repeatable().items()
-            }
-            figures |= {name: site.longest_turn_ms(request) for name, request in checks(site).items()}
+            rounds = min(args.rounds, 3)
+            for name, numbered in repeatable().items():
+                site.measure(name, [numbered(n) for n in range(rounds)])
+            for name, request in checks(site).items():
+                site.measure(name, [request] * rounds)
             site.add_staff()
-            figures |= {f"{name}-staff": site.longest_turn_ms(request) for name, request in checks(site).items()}
-            figures |= {name: site.longest_turn_ms(request) for name, request in single(site).items()}
-            for name, turn_ms in figures.items():
-                say(f"edit-{name}", screens=SCREENS // divisor, turn_ms=turn_ms, states=turn_ms / figures["state"])
+            for name, request in checks(site).items():
+                site.measure(f"{name}-staff", [request])
+            for name, request in single(site).items():
+                site.measure(name, [request])
