@@ -1,8 +1,9 @@
 // switching.js - switches, salvos and undo, and their answers in words. Each resolves to the server's answer.
 
-// The request that the toast is about: {request, title, lines, said, isUndo, mayUndo, faults}.
-// `faults` has the code that the page last saw for each device that its lines blame.
+// The request that the toast is about: {request, title, lines, said, isUndo, mayUndo, faulty}.
+// `faulty` has those of the devices that its lines blame which the page has seen with a fault.
 let lastSwitch = {};
+const FAULT_END_MS = 2000;
 // For each call under way, the rows of the log by request: the stream can be quicker than the answer.
 const earlyRows = new Set();
 
@@ -194,7 +195,7 @@ async function sendSwitch(path, body, said, title) {
     model.me.may_undo = answer.may_undo;
     if (frame.said === said || answer.results.some(refusalText)) {
       lastSwitch = { request: answer.request, title, lines: correctedLines(answer.results, rows.get(answer.request)), isUndo,
-        mayUndo: answer.may_undo && !isUndo, faults: new Map() };
+        mayUndo: answer.may_undo && !isUndo, faulty: new Set() };
       lastSwitch.said = reportOutcome(lastSwitch);
       followFaults();
     }
@@ -215,18 +216,25 @@ function correctedLines(lines, row) {
 }
 
 // A message ends with its faults, unless it has a refusal too. The stream can be behind the answer,
-// so a fault has ended only if the page has seen it.
+// so a fault has ended only if the page has seen it. A switch itself can hide one for a moment.
 function followFaults() {
-  const codeOf = (id) => (model.screens.get(id) ?? model.sources.get(id))?.verdict?.code;
-  const seen = lastSwitch.faults;
-  const faulty = lastSwitch.lines.filter((line) => line.verdict && isApplied(line));
-  const ended = faulty.filter(({ verdict: { node } }) => seen.get(node) && seen.get(node) !== codeOf(node));
-  faulty.forEach(({ verdict: { node } }) => seen.set(node, codeOf(node)));
-  if (ended.length > 0) {
-    lastSwitch.lines = lastSwitch.lines.map((line) => ended.includes(line) ? { ...line, verdict: null } : line);
+  const result = lastSwitch;
+  const faulty = result.lines.filter((line) => line.verdict && isApplied(line));
+  const hasEnded = ({ verdict: { node } }) => result.faulty.has(node) && !findDevice(node)?.verdict;
+  faulty.filter(({ verdict: { node } }) => findDevice(node)?.verdict).forEach(({ verdict: { node } }) => result.faulty.add(node));
+  const ending = faulty.filter(hasEnded);
+  if (ending.length > 0) {
+    setTimeout(() => endFaults(result, ending.filter(hasEnded).map(({ verdict }) => verdict.node)), FAULT_END_MS);
+  }
+}
+
+function endFaults(result, nodes) {
+  const isEnded = (line) => nodes.includes(line.verdict?.node) && isApplied(line);
+  if (frame.said === result.said && result.lines.some(isEnded)) {
+    result.lines = result.lines.map((line) => isEnded(line) ? { ...line, verdict: null } : line);
     unsay();
-    if (outcomeOf(lastSwitch).severity === "bad") {
-      lastSwitch.said = reportOutcome(lastSwitch);
+    if (outcomeOf(result).severity === "bad") {
+      result.said = reportOutcome(result);
     }
   }
 }
