@@ -47,9 +47,8 @@ def check_usb_ports(venue: Venue, admin: Person) -> None:
 
 
 def check_keypad(venue: Venue, admin: Person) -> None:
-    admin.select()
-    admin.press("#sources [data-source=sky]")
-    for key in ("Channel", "2", "7"):
+    admin.run("askForChannel('sky')")
+    for key in ("2", "7"):
         admin.press(key)
     admin.keys("Enter")
     admin.wait("no dialog", lambda: admin.text("dialog") is None)

@@ -107,7 +107,9 @@ class Tunnel(http.server.BaseHTTPRequestHandler):
 
 
 def fail_behind_proxy(lab: Lab, statuses: list[int], attempts: int, pause_s: int) -> Control:
-    """Returns the server when its one alert has failed so many times, with pauses of about `pause_s` or less."""
+    """Returns the server when its one alert has failed so many times, with pauses of about `pause_s` or less.
+
+    A leap during a save can queue a further alert, about the disk."""
     clock, office = Clock(lab, "site"), lab.host("office")
     proxy = Proxy(office, statuses)
     source = case.encoder(lab, "sat", office, start=False).start(env=clock.env)
@@ -131,9 +133,10 @@ def fail_behind_proxy(lab: Lab, statuses: list[int], attempts: int, pause_s: int
 
 def test_an_alert_outlasts_an_outage_behind_a_proxy(lab: Lab) -> None:
     control = fail_behind_proxy(lab, [502, 503, 200], attempts=24, pause_s=60)
-    equal(control.call("GET", "/alerts")["queued"], 1, "the alerts that wait")
+    true(control.call("GET", "/alerts")["queued"] > 0, "the alert waits")
+    true("dropped" not in control.process.log(), "nothing is dropped")
 
 
 def test_a_login_that_the_proxy_rejects_is_not_repeated_for_days(lab: Lab) -> None:
     control = fail_behind_proxy(lab, [407, 403], attempts=20, pause_s=900)
-    wait_for("the alert is dropped", lambda: control.call("GET", "/alerts")["queued"] == 0)
+    control.process.wait_log("(1 dropped)")
