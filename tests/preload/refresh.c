@@ -11,6 +11,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "shared_file.h"
+
 #include "stamp.h"
 
 #define LOG_SIZE 65536
@@ -37,14 +39,7 @@ struct image {
 /* The player's sandbox would deny the file later. */
 __attribute__((constructor)) static void open_display(void)
 {
-    const char *path = getenv("REFRESH_FILE");
-    int fd = path != NULL ? open(path, O_RDWR | O_CLOEXEC) : -1;
-
-    display = mmap(NULL, sizeof *display, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
-    if (display == MAP_FAILED) {
-        abort();
-    }
-    close(fd);
+    display = map_shared_file("REFRESH_FILE", sizeof *display);
 }
 
 static int64_t read_number(const struct image *image, size_t width, size_t height)

@@ -3,13 +3,12 @@
  * it in nanoseconds. Its reader sets it to 0 for a new measurement. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
-#include <fcntl.h>
 #include <stdint.h>
-#include <stdlib.h>
 #include <sys/epoll.h>
-#include <sys/mman.h>
 #include <time.h>
 #include <unistd.h>
+
+#include "shared_file.h"
 
 static volatile int64_t *longest_ns;
 static int64_t began_ns;
@@ -17,15 +16,8 @@ static int (*next_pwait)(int, struct epoll_event *, int, int, const sigset_t *);
 
 __attribute__((constructor)) static void map_file(void)
 {
-    const char *path = getenv("YOKE_TEST_TURNS");
-    int fd = path != NULL ? open(path, O_RDWR | O_CLOEXEC) : -1;
-
     *(void **)&next_pwait = dlsym(RTLD_NEXT, "epoll_pwait");
-    longest_ns = mmap(NULL, sizeof *longest_ns, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
-    if (longest_ns == MAP_FAILED) {
-        abort();
-    }
-    close(fd);
+    longest_ns = map_shared_file("YOKE_TEST_TURNS", sizeof *longest_ns);
 }
 
 static int64_t thread_cpu_ns(void)
