@@ -265,7 +265,7 @@ bool yk_control_may_upload(struct yk_control *control, const struct yk_caller *c
 
     return !caller->is_read_only && find_row(&call, "PUT", path) &&
            (yk_manages_content(&call.rights, call.name) ||
-            (call.rights.rank == YK_RANK_ADMIN && call.rights.rooms == NULL &&
+            (yk_is_site_admin(&call.rights) &&
              yk_text_is(yk_box_of(control, call.name), call.name)));
 }
 

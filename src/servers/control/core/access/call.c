@@ -165,7 +165,7 @@ bool yk_call_check_rank(struct yk_call *call, enum yk_rank rank)
     const json_t *similar;
 
     call->rights = yk_rights_of(call->control, account);
-    if (call->rights.rank >= rank && (rank != YK_RANK_ADMIN || call->rights.rooms == NULL)) {
+    if (rank == YK_RANK_ADMIN ? yk_is_site_admin(&call->rights) : call->rights.rank >= rank) {
         return true;
     }
     if (!call->control->is_loaded) {

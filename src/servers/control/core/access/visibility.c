@@ -24,10 +24,9 @@ static bool is_visible(const struct yk_rights *rights, enum yk_visibility visibi
     case YK_VISIBLE_WITH_SCREENS:
         return yk_sees_wall(rights, record);
     case YK_VISIBLE_TO_ADMINS:
-        return rights->rank == YK_RANK_ADMIN && rights->rooms == NULL;
+        return yk_is_site_admin(rights);
     case YK_VISIBLE_TO_OWNER:
-        return (rights->rank == YK_RANK_ADMIN && rights->rooms == NULL) ||
-               yk_text_is(key, rights->account);
+        return yk_is_site_admin(rights) || yk_text_is(key, rights->account);
     case YK_VISIBLE_NEVER:
         break;
     }

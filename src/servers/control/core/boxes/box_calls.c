@@ -154,7 +154,7 @@ static bool check_content(struct yk_call *call)
     if (yk_manages_content(&call->rights, call->name)) {
         return check_piece(call);
     }
-    if (call->rights.rank == YK_RANK_ADMIN && call->rights.rooms == NULL) {
+    if (yk_is_site_admin(&call->rights)) {
         return yk_call_refuse(call, YK_ERROR_UNKNOWN,
                               "%s: no source of images and videos on a box has this ID; add one "
                               "under Devices",

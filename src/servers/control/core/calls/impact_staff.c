@@ -11,7 +11,7 @@ static void describe(json_t *only_for, const struct yk_rights *caller,
     bool shares_room = false;
     size_t i = 0;
 
-    if (caller->rank == YK_RANK_ADMIN && caller->rooms == NULL) {
+    if (yk_is_site_admin(caller)) {
         json_array_append_new(json_object_get(only_for, "accounts"), json_string(staff->account));
     }
     json_array_foreach (staff->rooms, i, room) {

@@ -622,7 +622,7 @@ json_t *yk_view_row(const struct yk_rights *rights, json_t *row)
 /* Returns a new text, or NULL if the note does not concern the account. */
 static json_t *view_note(const struct yk_rights *rights, const char *key, json_t *text)
 {
-    bool is_admin = rights->rank >= YK_RANK_ADMIN && rights->rooms == NULL;
+    bool is_admin = yk_is_site_admin(rights);
 
     if (yk_text_is(key, YK_SCHEDULES)) {
         return yk_schedules_note(rights);

@@ -268,7 +268,6 @@ bool yk_has_content(const struct yk_control *control, const char *source)
 
 bool yk_manages_content(const struct yk_rights *rights, const char *source)
 {
-    return ((rights->rank == YK_RANK_ADMIN && rights->rooms == NULL) ||
-            yk_list_has(rights->content, source)) &&
+    return (yk_is_site_admin(rights) || yk_list_has(rights->content, source)) &&
            yk_has_content(rights->control, source);
 }
