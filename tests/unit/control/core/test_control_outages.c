@@ -296,11 +296,19 @@ START_TEST(an_address_does_not_follow_a_device_to_another_network)
 }
 END_TEST
 
-static bool is_in_monitoring(const char *text)
+static const struct yk_peer *in_monitoring(const char *text)
 {
     struct yk_id id = yk_id_from(text);
 
-    return yk_peers_find(&yk_control_observer(bar.control)->site.peers, &id) != NULL;
+    return yk_peers_find(&yk_control_observer(bar.control)->site.peers, &id);
+}
+
+static struct yk_problem_label group_in_monitoring(const char *text)
+{
+    struct yk_node_verdict verdict =
+        yk_verdict_of(&yk_control_observer(bar.control)->site.peers, in_monitoring(text));
+
+    return yk_control_problem_group(bar.control, &verdict);
 }
 
 START_TEST(a_removed_source_leaves_its_host)
@@ -314,7 +322,23 @@ START_TEST(a_removed_source_leaves_its_host)
     pass(YK_SECOND);
     ck_assert_str_eq(in_api("root"), "tv-1 tv-2 | patio");
     ck_assert_ptr_null(yk_host_of(bar.control, "sat"));
-    ck_assert(is_in_monitoring("tv-2") && !is_in_monitoring("sat"));
+    ck_assert(in_monitoring("tv-2") != NULL && in_monitoring("sat") == NULL);
+}
+END_TEST
+
+START_TEST(the_agent_of_a_removed_appliance_is_grouped_with_its_host)
+{
+    open_site(0);
+    yk_traits_set_device(&bar_node("sat")->traits, yk_slice_of("10.0.5.3"));
+    bar_node("sat")->driver = YK_REPORT_ERROR;
+    bar_node("sat")->fault = YK_FAULT_DEVICE_OFFLINE;
+    bar_power("sat", true);
+    bar_pass(5 * YK_SECOND);
+    CALL("root PUT /sources/sat {'number':null}", "ok");
+    power(rack, false);
+    pass(YK_PEER_TIMEOUT);
+    ck_assert_ptr_null(yk_device_find(bar.control, "sat"));
+    ck_assert_str_eq(group_in_monitoring("sat").text, group_in_monitoring("tv-2").text);
 }
 END_TEST
 
@@ -392,6 +416,7 @@ int main(void)
                                   a_host_is_up_while_one_of_its_nodes_is,
                                   an_address_does_not_follow_a_device_to_another_network,
                                   a_removed_source_leaves_its_host,
+                                  the_agent_of_a_removed_appliance_is_grouped_with_its_host,
                                   saved_addresses_are_corrected_when_they_are_loaded,
                                   a_group_reveals_nothing_of_another_room,
                                   an_outage_that_was_stored_without_offline_gets_it,
