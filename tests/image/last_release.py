@@ -10,6 +10,7 @@ from lab import Lab, command
 from next_update import NextUpdate
 from one_box import ADDRESS
 from pc import IMAGE, LIMIT_S
+from tablet import Tablet
 from tv import Picture, make_magenta
 from uploads import Json
 
@@ -33,6 +34,8 @@ class Site(FirstBox):
         # From here on, the admin's tablet trusts only the released authority, and keeps its session.
         self.api.tls = ssl.create_default_context(cadata=self.ssh("cat /etc/yoke-control/authority.crt"))
         self.updates, self.menu = NextUpdate(lab), self.add_source(type="files", name="Menu")
+        self.patio = self.box.call("POST", "/nodes", {"type": "browser_screen", "name": "Patio"})
+        self.tablet_host = lab.host("tablet")
         self.drop_in = f"/etc/systemd/system/yoke-agent@{self.id}.service.d"
         self.expected: Json = {}
 
@@ -74,6 +77,9 @@ class Site(FirstBox):
     def expect_working(self, name: str) -> None:
         self.expect_data()
         self.pc.wait_tv(name, Picture.is_magenta)
+        with Tablet(self, self.tablet_host) as tablet:  # a new browser cannot show an old picture
+            tablet.open_link(self.patio["link"])
+            tablet.wait_magenta(name)
         equal(self.ssh("systemctl --failed --no-legend"), "", "failed units")
 
     def update(self, data: bytes, state: str) -> Json:
@@ -89,6 +95,7 @@ class Site(FirstBox):
 
 
 def set_up(site: Site) -> None:
+    site.pc.wait("announces the browser screen", lambda: len(site.state()["screens"]) == 2, pause_s=3)
     image, video = make_magenta(site.lab.dir / "menu.png"), site.lab.dir / "offer.mp4"
     command(
         [
@@ -120,6 +127,7 @@ def set_up(site: Site) -> None:
     site.api.call("PUT", "/salvos/Lunch", {"lines": [{"screen": site.id, "source": site.menu}]})
     site.api.call("PUT", "/schedules/Noon", {"salvo": "Lunch", "days": ["mon", "fri"], "times": ["12:00"]})
     site.api.call("POST", "/salvos/Lunch/run", {})
+    site.api.call("POST", "/switch", {"screens": [site.patio["node"]], "source": site.menu})
     site.expected = site.data()
     site.expect_working("menu")
 
@@ -144,6 +152,8 @@ def update_twice(site: Site) -> None:
         image = site.update(data, "idle")
         equal((image["version"], image["problem"]), (version, None), "version and problem")
         site.expect_working("menu-after-update")
+        menu = next(node for node in site.box.call("GET", "")["nodes"] if node["id"] == site.menu)
+        equal(menu["encryption"], "site", "the encryption of a source whose owner has not chosen")
 
 
 def test_a_first_box_returns_from_a_failed_update_and_then_takes_two(lab: Lab) -> None:
