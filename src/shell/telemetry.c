@@ -46,11 +46,11 @@ static json_t *describe_state(const json_t *status)
     static const char *const frames[][2] = {{"drops", "drops"},
                                             {"kernel_drops", "lost_before_reading"},
                                             {"receive_buffer", "receive_buffer"}};
-    json_t *state = json_pack("{s:i,s:s,s:s,s:{s:s,s:s,s:s},s:f,s:n,s:[],s:i,s:[]}", "v", 1, "type",
-                              "state", "source", "agent", "build", "program", "yoke-agent",
+    json_t *state = json_pack("{s:i,s:s,s:s,s:{s:s,s:s,s:s},s:f,s:n,s:[],s:i,s:[],s:[]}", "v", 1,
+                              "type", "state", "source", "agent", "build", "program", "yoke-agent",
                               "version", YK_VERSION, "commit", yk_build_commit, "time",
                               (double)(yk_wall_now() / (int64_t)YK_MS) / 1000.0, "event",
-                              "operations", "operations_left_out", 0, "events");
+                              "operations", "operations_left_out", 0, "events", "notable_events");
 
     if (state != NULL) {
         json_object_update_new(state, select_members(status, top, COUNT(top)));

@@ -31,7 +31,7 @@ def test_state_is_that_of_the_status_socket(lab):
     equal((nodes["dec"]["state"], nodes["dec"]["pairing"]["producer"], nodes["enc"]["live"]),
           ("active", "enc", True), "what they do")
     equal(state["frames"]["drops"].keys(), dec.status()["drops"].keys(), "drops")
-    for member in ("operations", "events"):
+    for member in ("operations", "events", "notable_events"):
         equal(state[member], [], member)
 
 

@@ -55,23 +55,23 @@ static char *copy_escaped(struct yk_slice json, size_t *size)
     return text;
 }
 
-/* Forgets the oldest event that the list does not need. */
+/* Forgets the oldest event that the list of notable events does not need. */
 static void make_room(struct yk_event_log *event_log)
 {
     struct yk_kept_event *event = event_log->kept;
 
-    while (event->is_listed && event_log->listed_count <= YK_EVENT_LOG_LISTED) {
+    while (event->is_notable && event_log->notable_count <= YK_EVENT_LOG_LISTED) {
         event++;
     }
     free(event->text);
-    event_log->listed_count -= event->is_listed;
+    event_log->notable_count -= event->is_notable;
     event_log->count--;
     memmove(event, event + 1, (size_t)(event_log->kept + event_log->count - event) * sizeof *event);
 }
 
-void yk_event_log_add(struct yk_event_log *event_log, struct yk_slice json, bool is_listed)
+void yk_event_log_add(struct yk_event_log *event_log, struct yk_slice json, bool is_notable)
 {
-    struct yk_kept_event event = {.number = event_log->newest, .is_listed = is_listed};
+    struct yk_kept_event event = {.number = event_log->newest, .is_notable = is_notable};
 
     event.text = copy_escaped(json, &event.size);
     if (event.text == NULL) {
@@ -81,7 +81,7 @@ void yk_event_log_add(struct yk_event_log *event_log, struct yk_slice json, bool
         make_room(event_log);
     }
     event_log->kept[event_log->count++] = event;
-    event_log->listed_count += is_listed;
+    event_log->notable_count += is_notable;
 }
 
 void yk_event_log_heartbeat(struct yk_event_log *event_log, struct yk_slice json)
@@ -96,13 +96,15 @@ void yk_event_log_heartbeat(struct yk_event_log *event_log, struct yk_slice json
     }
 }
 
-void yk_event_log_list(const struct yk_event_log *event_log, FILE *out)
+void yk_event_log_list(const struct yk_event_log *event_log, bool only_notable, FILE *out)
 {
-    size_t left = event_log->listed_count;
+    size_t left = only_notable ? event_log->notable_count : event_log->count;
 
     for (const struct yk_kept_event *event = event_log->kept; left > 0; event++) {
-        left -= event->is_listed;
-        if (event->is_listed && left < YK_EVENT_LOG_LISTED) {
+        bool is_listed = event->is_notable || !only_notable;
+
+        left -= is_listed;
+        if (is_listed && left < YK_EVENT_LOG_LISTED) {
             fprintf(out, "%s%s", event->text, left > 0 ? "," : "");
         }
     }

@@ -10,7 +10,7 @@
 #include "http/http.h"
 
 #define YK_EVENT_LOG_MAX 512 /* a client can read this many of the latest events */
-/* This many of the latest listed events are kept, however many others follow. */
+/* The length of a list. This many notable events are kept, however many others follow. */
 #define YK_EVENT_LOG_LISTED 64
 /* More changes in one second are counted but not kept, so that a flood of changes cannot stop us
  * from receiving. */
@@ -24,9 +24,9 @@ struct yk_event_log {
         uint64_t number;
         char *text; /* JSON on one line, owned by the log */
         size_t size;
-        bool is_listed;
+        bool is_notable;
     } kept[YK_EVENT_LOG_MAX + YK_EVENT_LOG_LISTED]; /* oldest first */
-    size_t count, listed_count;
+    size_t count, notable_count;
     uint64_t heartbeat_number;
     char *heartbeat; /* JSON on one line, owned by the log; NULL: none yet */
     yk_time second_end;
@@ -43,11 +43,11 @@ void yk_event_log_id(char out[YK_EVENT_LOG_ID_MAX], const struct yk_event_log *e
  * false when there are too many events and this one is not kept. */
 bool yk_event_log_begin(struct yk_event_log *event_log, yk_time now);
 /* Stores a copy of the newest event's JSON. */
-void yk_event_log_add(struct yk_event_log *event_log, struct yk_slice json, bool is_listed);
+void yk_event_log_add(struct yk_event_log *event_log, struct yk_slice json, bool is_notable);
 /* Stores a copy of the JSON for the next heartbeat. */
 void yk_event_log_heartbeat(struct yk_event_log *event_log, struct yk_slice json);
-/* Writes the latest listed events, oldest first, with commas between them. */
-void yk_event_log_list(const struct yk_event_log *event_log, FILE *out);
+/* Writes the latest events, oldest first, with commas between them. */
+void yk_event_log_list(const struct yk_event_log *event_log, bool only_notable, FILE *out);
 
 /* The functions for the stream of struct yk_http_content. An event whose message would be larger
  * than YK_HTTP_MESSAGE_MAX bytes is reported as missed. */

@@ -168,7 +168,7 @@
     }
     renderAttention();
     renderSwitches(monitor.state);
-    renderEvents(monitor.state.events);
+    renderEvents(monitor.state.notable_events);
     renderMessages(monitor.state);
   };
 

@@ -278,7 +278,7 @@ START_TEST(an_operation_of_which_only_the_answer_was_heard_has_no_age)
 }
 END_TEST
 
-START_TEST(a_flood_of_drops_is_streamed_and_pushes_no_event_out_of_the_state)
+START_TEST(a_flood_of_drops_is_streamed_and_pushes_no_notable_event_out)
 {
     struct yk_http_cursor cursor;
     char out[YK_HTTP_MESSAGE_MAX];
@@ -299,8 +299,10 @@ START_TEST(a_flood_of_drops_is_streamed_and_pushes_no_event_out_of_the_state)
         ck_assert_ptr_nonnull(strstr(out, "\"what\":\"rx-drop\""));
     }
     after = state();
-    ck_assert_uint_eq(json_array_size(json_object_get(after, "events")), YK_EVENT_LOG_LISTED);
-    ck_assert(json_equal(json_object_get(after, "events"), json_object_get(before, "events")));
+    ck_assert_uint_eq(json_array_size(json_object_get(after, "notable_events")),
+                      YK_EVENT_LOG_LISTED);
+    ck_assert(
+        json_equal(json_object_get(after, "notable_events"), json_object_get(before, "events")));
     json_decref(before);
     json_decref(after);
     stop();
@@ -332,7 +334,7 @@ START_TEST(the_state_has_the_last_events_with_the_node_after_them)
 }
 END_TEST
 
-START_TEST(reports_of_drops_are_streamed_but_displace_no_event_of_the_state)
+START_TEST(reports_of_drops_are_events_but_displace_no_notable_one)
 {
     json_t *object, *events;
 
@@ -347,6 +349,11 @@ START_TEST(reports_of_drops_are_streamed_but_displace_no_event_of_the_state)
     ck_assert_uint_eq(view.event_log.newest, 1 + YK_EVENT_LOG_MAX);
     object = state();
     events = json_object_get(object, "events");
+    ck_assert_uint_eq(json_array_size(events), YK_EVENT_LOG_LISTED);
+    ck_assert_str_eq(text_at(json_array_get(events, 0), "what"), "rx-drop");
+    ck_assert_str_eq(text_at(json_array_get(events, YK_EVENT_LOG_LISTED - 1), "event"),
+                     text_at(object, "event"));
+    events = json_object_get(object, "notable_events");
     ck_assert_uint_eq(json_array_size(events), 1);
     ck_assert_str_eq(text_at(json_array_get(events, 0), "what"), "node-new");
     json_decref(object);
@@ -495,9 +502,9 @@ int main(void)
         a_node_that_is_forgotten_while_the_state_is_made_is_left_out,
         operations_come_newest_first_and_the_rest_is_counted,
         an_operation_of_which_only_the_answer_was_heard_has_no_age,
-        a_flood_of_drops_is_streamed_and_pushes_no_event_out_of_the_state,
+        a_flood_of_drops_is_streamed_and_pushes_no_notable_event_out,
         the_state_has_the_last_events_with_the_node_after_them,
-        reports_of_drops_are_streamed_but_displace_no_event_of_the_state,
+        reports_of_drops_are_events_but_displace_no_notable_one,
         notes_say_what_an_operator_should_know,
         hostile_text_reaches_programs_as_it_was_announced,
         an_event_is_one_line_whatever_is_in_it,
