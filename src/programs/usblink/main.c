@@ -18,7 +18,7 @@
 
 #define NOBODY 65534
 /* Probes find a peer that has restarted. A peer that is merely silent keeps its link as long as TCP
- * would retransmit, so that a mounted disk survives an outage. The port releases keyboards sooner
+ * would retransmit, so that an outage detaches no disk. The port releases keyboards sooner
  * (host_watch.h). */
 #define KEEPALIVE_S 1
 #define SILENCE_LIMIT_MS (15 * 60 * 1000)
