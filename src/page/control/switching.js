@@ -170,7 +170,7 @@ function outcomeOf({ lines, title, isUndo }) {
 
 function reportOutcome(result) {
   const { bold, text, severity, offer } = outcomeOf(result);
-  return say(bold, text, severity, offer, result.mayUndo && hasUndoStep(result.lines) && { label: "Undo", act: () => undo(result.request) });
+  return say(bold, text, severity, offer, result.mayUndo && hasUndoStep(result.lines) && { label: "Undo", isUndo: true, act: () => undo(result.request) });
 }
 
 function reportError(bold, answer) {

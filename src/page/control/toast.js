@@ -1,7 +1,7 @@
 // toast.js - the result of the last action, in an area that is reserved for it.
 
 /**
- * @typedef {{label: string, act: () => unknown}} Offer a next step, as a button
+ * @typedef {{label: string, act: () => unknown, isUndo?: boolean}} Offer a next step, as a button
  * @typedef {"busy" | "good" | "waiting" | "bad"} Severity "busy" stays until it is replaced, and "bad" until it is dismissed or its fault ends
  * @typedef {{bold: string, text?: string, severity?: Severity, offers: Offer[]}} Answer
  */
@@ -67,7 +67,7 @@ function makeToast(answer) {
     make("div", "toast covers"),
     words,
     offer ? button(offer.label, () => offer.act(), "toast-offer") : "",
-    severity !== "bad" && second?.label === "Undo" ? iconButton("undo", "Undo", () => second.act(), "icon") : "",
+    severity !== "bad" && second?.isUndo ? iconButton("undo", second.label, () => second.act(), "icon") : "",
     severity === "bad" ? iconButton("close", "Dismiss", unsay, "icon") : "",
   );
   setCutText(heading, bold);
