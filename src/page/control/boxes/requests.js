@@ -41,7 +41,7 @@ function boxSelect(offered = adoptedBoxes()) {
   const boxes = [...offered].sort(
     (a, b) => Number(isBoxOffline(a.id)) - Number(isBoxOffline(b.id)) || natural(a.name, b.name),
   );
-  const open = boxOf(model.screens.get(addressPart()) ?? model.sources.get(addressPart()));
+  const open = boxOf(findDevice(addressPart()));
   return selectOf(
     boxes.map(({ id, name, address }) => [
       id,

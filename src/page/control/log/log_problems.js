@@ -51,7 +51,7 @@ function problemResult({ began, ended, duration, down, failures, remaining, end_
  * @param {LoggedProblem} problem
  */
 function isStillDark({ ended, nodes, screens }) {
-  const devices = [...nodes, ...screens].map(({ id }) => model.screens.get(id) ?? model.sources.get(id));
+  const devices = [...nodes, ...screens].map(({ id }) => findDevice(id));
   return ended === null && devices.some((device) => device && deviceSeverity(device) === "red");
 }
 
