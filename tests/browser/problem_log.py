@@ -44,3 +44,10 @@ def test_an_outage_is_found_in_the_log_and_silenced(lab: Lab) -> None:
             keep(admin, f"silence-{size[0]}")
         admin.does("End silence", answer="Saved Ended the silence.")
         equal(venue.control.call("GET", "/alerts")["silences"], [], "the silences")
+
+        venue.put("sources", "satellite", number=None)
+        admin.command("POST", "/refresh")  # the page forgets the source's name
+        admin.wait_status("live")
+        admin.tab("log")
+        admin.press("Outages only")
+        admin.wait_text(".log-source", "Satellite")

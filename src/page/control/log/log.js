@@ -52,7 +52,12 @@
   }
 
   function keep(mine, rows) {
-    rows.forEach((row) => mine.rows.set(row.request, row));
+    for (const row of rows) {
+      mine.rows.set(row.request, row);
+      // A problem has the names that its devices had then. Older rows come later, and do not replace a name.
+      const named = [...row.problem?.nodes ?? [], ...row.problem?.screens ?? []];
+      named.filter(({ id }) => !findDevice(id) && !model.former.has(id)).forEach((gone) => model.former.set(gone.id, gone));
+    }
     for (const row of newestFirst(mine.rows).slice(mine.limit)) {
       mine.rows.delete(row.request);
       mine.hasMore = true;
@@ -198,8 +203,6 @@
       return;
     }
     Object.assign(element, { row, names: ordered(), isDark });
-    // A problem has the names that its devices had then.
-    [...row.problem?.nodes ?? [], ...row.problem?.screens ?? []].filter(({ id }) => !findDevice(id)).forEach((gone) => model.former.set(gone.id, gone));
     const screens = screensText(row.problem ? idsOf(row.problem.screens) : row.lines.flatMap((line) => row.presentation ? line.screens ?? [] : line.screen));
     const sources = isSwitch(row) ? [...groupBy(row.lines.filter((line) => !isSettingResult(line)), (line) => line.source_hidden ?? line.source).values()].map(([line]) => line)
       : row.presentation ? [{ source: row.lines[0].screen }]
