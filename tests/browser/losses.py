@@ -12,6 +12,13 @@ CAN = ["captions", "message", "mute", "power", "volume"]
 MESSAGE = {"text": "Last orders", "style": "banner", "for": 600}
 POWER_BOX = "Also save power, volume and mute"
 FILE_COLUMN_PX = 160
+# Of the calls that update a preset, only the second has lines.
+LOSE_SECOND_CALL = """const real = fetch;
+window.fetch = (url, options) => {
+  if (options?.method !== "PUT" || !JSON.parse(options.body).lines) return real(url, options);
+  window.fetch = real;
+  return Promise.reject();
+}"""
 
 
 def check_update_from_current(venue: Venue, anna: Person) -> None:
@@ -40,6 +47,13 @@ def check_update_from_current(venue: Venue, anna: Person) -> None:
         TVS[2]: ("news", None),
     }
     equal(lines(), expected, "the lines, without power")
+
+    anna.run(LOSE_SECOND_CALL)
+    with dialog(anna, "Update from current", "Update"):
+        anna.press("Update")
+        anna.wait_text("dialog", "not the other settings (the server is not responding); press Update again")
+        equal(lines(), dict.fromkeys(TVS, ("news", None)), "the lines after the first call alone")
+    equal(lines(), expected, "the lines after the second attempt")
 
     with dialog(anna, "Update from current", "Update"):
         anna.press(POWER_BOX)
