@@ -48,7 +48,7 @@ async function identify(ids) {
   const said = say("Identifying", "Waiting for the screens to confirm", "busy");
   const answer = await api("POST", "/identify", ids.length > 0 ? { screens: ids } : {});
   if (answer.error) {
-    reportError("Identify failed", answer);
+    reportCallError("Identify failed", answer);
     return;
   }
   const mine = { asked: answer.asked, since, isWaiting: true, said };

@@ -112,7 +112,7 @@ async function askForChannel(id) {
   /** @type {Tuner} */
   const source = model.sources.get(id);
   if (!line || !hasTuner(source)) {
-    reportError("Cannot change the channel", { text: "the source has no tuner", ...answer });
+    reportCallError("Cannot change the channel", { text: "the source has no tuner", ...answer });
   } else if (!document.querySelector("dialog[open]")) {
     openChannelDialog(source, line.screens ?? [], refusalText(line));
   }

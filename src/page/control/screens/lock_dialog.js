@@ -16,7 +16,7 @@ async function lockScreens(screens, minutes) {
   say("Locking", "", "busy");
   const answer = await api("PUT", "/locks", { screens, minutes });
   if (answer.error) {
-    reportError("Lock failed", answer);
+    reportCallError("Lock failed", answer);
   } else {
     say("Locked", `${screensText(screens)}: until ${timeText(answer.locks[0].until)}`, "good");
   }

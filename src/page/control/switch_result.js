@@ -1,0 +1,80 @@
+// switch_result.js - shows the result of the last switch in the toast, and keeps it current.
+
+/**
+ * @typedef {Line & {verdict?: {node: string} | null, offline?: string, off?: boolean, caution?: Caution}} ResultLine
+ * @typedef {{request: number, lines: ResultLine[], title?: string, isUndo?: boolean, mayUndo?: boolean}} SwitchResult
+ */
+
+const FAULT_END_MS = 2000;
+
+/** @type {SwitchResult & {said?: Answer, faulty?: Set<string>}} `faulty`: the blamed devices that the page has seen with a fault */
+let lastSwitch = { request: 0, lines: [] };
+
+/** @param {SwitchResult} result */
+function reportOutcome(result) {
+  const { bold, text, severity, offer } = outcomeOf(result);
+  return say(
+    bold,
+    text,
+    severity,
+    offer,
+    result.mayUndo && hasUndoStep(result.lines) && { label: "Undo", isUndo: true, act: () => undo(result.request) },
+  );
+}
+
+/** @param {SwitchResult} result */
+function followSwitch(result) {
+  lastSwitch = { ...result, said: reportOutcome(result), faulty: new Set() };
+  followFaults();
+}
+
+/**
+ * What the screens announce after their acknowledgment corrects the answer. A row lacks the screens of other rooms.
+ * @type {(lines: ResultLine[], row?: SwitchResult) => ResultLine[]}
+ */
+function correctedLines(lines, row) {
+  const newer = groupBy(row?.lines ?? [], (/** @type {Line} */ line) => line.screen);
+  /** @type {(part: Line, line: Line) => boolean} a setting that its device refuses later moves to a line of its own */
+  const isPartOf = (part, line) =>
+    line.set ? Boolean(part.set) && Object.keys(part.set).every((key) => key in line.set) : !part.set;
+  return lines.flatMap((line) => {
+    const { screen, verdict, offline, off, caution } = line;
+    /** @type {ResultLine[]} */
+    const parts = newer.get(screen)?.filter((/** @type {Line} */ part) => isPartOf(part, line)) ?? [];
+    return (parts.length > 0 ? parts : [line]).map((part) => ({ verdict, offline, off, caution, ...part }));
+  });
+}
+
+// A message ends with its faults, unless it has a refusal too. The stream can be behind the answer,
+// so a fault has ended only if the page has seen it. A switch itself can hide one for a moment.
+function followFaults() {
+  const result = lastSwitch;
+  const blamed = result.lines.filter((line) => line.verdict && isApplied(line)).map(({ verdict }) => verdict.node);
+  const hasEnded = (/** @type {string} */ node) => result.faulty.has(node) && !findDevice(node)?.verdict;
+  blamed.filter((node) => findDevice(node)?.verdict).forEach((node) => result.faulty.add(node));
+  const ending = blamed.filter(hasEnded);
+  if (ending.length > 0) {
+    setTimeout(() => endFaults(result, ending.filter(hasEnded)), FAULT_END_MS);
+  }
+}
+
+/** @type {(result: typeof lastSwitch, nodes: string[]) => void} */
+function endFaults(result, nodes) {
+  const isEnded = (/** @type {ResultLine} */ line) => nodes.includes(line.verdict?.node) && isApplied(line);
+  if (frame.said === result.said && result.lines.some(isEnded)) {
+    result.lines = result.lines.map((line) => (isEnded(line) ? { ...line, verdict: null } : line));
+    unsay();
+    if (outcomeOf(result).severity === "bad") {
+      result.said = reportOutcome(result);
+    }
+  }
+}
+
+onChange((/** @type {string} */ what, /** @type {SwitchResult} */ row) => {
+  if (what === "switch" && row.request === lastSwitch.request && frame.said === lastSwitch.said) {
+    lastSwitch.lines = correctedLines(lastSwitch.lines, row);
+    lastSwitch.said = reportOutcome(lastSwitch);
+  }
+});
+
+onChange(() => frame.said?.severity === "bad" && frame.said === lastSwitch.said && followFaults());
