@@ -33,6 +33,9 @@ def check_new_lease(building: Building, **driver: bool) -> None:
     desk, screen = building.desk, building.screen
     desk.format_stick()
     _, seat = paired(building, KEYBOARD_ID, STICK_ID, **driver)
+    # The stick is then cut off in the middle of a command, and works again only if it is reset.
+    reading = f"dd if={find_disk(screen)} of=/dev/null bs=1M iflag=direct"
+    screen.run(f"(while {reading}; do :; done) >/dev/null 2>&1 &")
     hold_key(building)
     with with_addresses(screen, LEASE):
         screen.wait_for("the key is up", KEY_UP)

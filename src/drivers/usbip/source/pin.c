@@ -1,12 +1,11 @@
 #include "drivers/usbip/source/pin.h"
 
 #include <fcntl.h>
-#include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "base/sysfs.h"
+#include "drivers/usbip/source/binder_sysfs.h"
 
 static unsigned long read_devnum(const char *busid, const char *folder, const char *devices)
 {
@@ -16,23 +15,16 @@ static unsigned long read_devnum(const char *busid, const char *folder, const ch
     return strtoul(text, NULL, 10);
 }
 
-static int open_node(const char *busid, unsigned long devnum, const char *dev)
-{
-    char path[PATH_MAX];
-
-    snprintf(path, sizeof path, "%s/bus/usb/%03lu/%03lu", dev, strtoul(busid, NULL, 10), devnum);
-    return open(path, O_RDONLY | O_CLOEXEC);
-}
-
 bool yk_usbip_pin_hold(struct yk_usbip_pin *pin, const char *busid, uint32_t devnum,
                        const struct yk_usbip_paths *paths)
 {
     yk_usbip_pin_release(pin);
-    pin->hub = open_node(busid, read_devnum(busid, "..", paths->devices), paths->dev);
+    pin->hub =
+        yk_usbip_device_open(busid, read_devnum(busid, "..", paths->devices), O_RDONLY, paths->dev);
     if (pin->hub < 0) {
         return false;
     }
-    pin->device = open_node(busid, devnum, paths->dev);
+    pin->device = yk_usbip_device_open(busid, devnum, O_RDONLY, paths->dev);
     if (pin->device < 0) {
         close(pin->hub);
         return false;
