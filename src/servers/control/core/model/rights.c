@@ -55,11 +55,6 @@ bool yk_is_pattern(const char *word)
     return word != NULL && yk_room_in(word) == NULL && yk_pattern_has_wildcard(word);
 }
 
-bool yk_is_site_admin(const struct yk_rights *rights)
-{
-    return rights->rank == YK_RANK_ADMIN && rights->rooms == NULL;
-}
-
 bool yk_has_room(const struct yk_rights *rights, const char *room)
 {
     return rights->rooms == NULL || yk_list_has(rights->rooms, room);

@@ -27,7 +27,11 @@ enum yk_rank yk_rank_from(const char *role);
 const char *yk_rank_name(enum yk_rank rank);
 
 /* An admin of all rooms, who alone manages the site. */
-bool yk_is_site_admin(const struct yk_rights *rights);
+static inline bool yk_is_site_admin(const struct yk_rights *rights)
+{
+    return rights->rank == YK_RANK_ADMIN && rights->rooms == NULL;
+}
+
 /* NULL stands for no room, or for a device that is not known. */
 bool yk_has_room(const struct yk_rights *rights, const char *room);
 bool yk_sees_device(const struct yk_rights *rights, const struct yk_device *device);
