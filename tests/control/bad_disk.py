@@ -22,8 +22,11 @@ AUTHORITY = ("authority.crt", "authority.key")
 
 @contextlib.contextmanager
 def broken(path: pathlib.Path, target: str) -> Iterator[None]:
-    aside = path.rename(path.with_name(".aside"))
-    path.symlink_to(target)
+    """The file is never missing, because a box would then write a new playlist."""
+    aside, link = path.with_name(".aside"), path.with_name(".link")
+    aside.hardlink_to(path)
+    link.symlink_to(target)
+    link.rename(path)
     yield
     true(path.is_symlink(), f"{path.name} was replaced or deleted")
     aside.rename(path)
