@@ -132,8 +132,8 @@ def switches_and_a_dead_source(evening):
         cam=["Offline: last seen T ago* [offline]"], left=[f"{dead}; shows the fallback {LOGO}"], right=[dead]
     )
     gateway.on_play = lambda group: None
-    case.send_stream(cam)
     cam.start()
+    case.send_stream(cam)  # any earlier, the fallback could end while the source is still offline
     evening.expect(
         cam=["back after T; restarted without a clean stop *"],
         left=[f"shows {CAM} again"],
