@@ -11,7 +11,7 @@ from fake_systemd import CONTROL_UNIT
 from lab import Lab
 from syscalls import first, traced_calls
 
-AS_A_JOB = ("setsid", "sh", "-c", 'echo $$ >/run/job; exec "$@"', "sh")
+AS_A_JOB = ("setsid", "env", "--default-signal", "sh", "-c", 'echo $$ >/run/job; exec "$@"', "sh")
 OF_A_TERMINAL = (signal.SIGINT, signal.SIGHUP)
 DESK_UNITS = {"yoke-agent@d-input.service", "yoke-agent@d.service", "yoke-screen@d.service"}
 
