@@ -1,7 +1,7 @@
 // switch_result.js - shows the result of the last switch in the toast, and keeps it current.
 
 /**
- * @typedef {Line & {verdict?: {node: string} | null, offline?: string, off?: boolean, caution?: Caution}} ResultLine
+ * @typedef {Line & {outcome: string, verdict?: {node: string} | null, offline?: string, off?: boolean, caution?: Caution}} ResultLine
  * @typedef {{request: number, lines: ResultLine[], title?: string, isUndo?: boolean, mayUndo?: boolean}} SwitchResult
  */
 
