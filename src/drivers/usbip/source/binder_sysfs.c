@@ -2,12 +2,9 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
-#include <linux/usbdevice_fs.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "base/file.h"
@@ -135,36 +132,6 @@ void yk_usbip_binder_scan(struct yk_usbip_binder *binder, const struct yk_usbip_
 
 /* ---- steps */
 
-int yk_usbip_device_open(const char *busid, unsigned long devnum, int flags, const char *dev)
-{
-    char path[PATH_MAX];
-
-    snprintf(path, sizeof path, "%s/bus/usb/%03lu/%03lu", dev, strtoul(busid, NULL, 10), devnum);
-    return open(path, flags | O_CLOEXEC);
-}
-
-/* usbip-host resets a device when its importer disconnects, but not when it is unbound. A disk that
- * was cut off in the middle of a command would then fail for the next importer, whose own resets
- * do not reach it. The device is unbound even if the reset fails, so that is not an error. */
-static int unbind(const char *busid, const struct yk_usbip_paths *paths)
-{
-    struct yk_usbip_device before = {0};
-
-    yk_usbip_device_read(&before, busid, paths->devices);
-
-    int error = yk_sysfs_write(busid, "%s/unbind", paths->host_driver);
-
-    if (error == 0 && before.status == YK_USBIP_EXPORT_USED) {
-        int device = yk_usbip_device_open(busid, before.devnum, O_WRONLY, paths->dev);
-
-        if (device >= 0) {
-            ioctl(device, USBDEVFS_RESET, 0);
-            close(device);
-        }
-    }
-    return error;
-}
-
 int yk_usbip_binder_act(enum yk_usbip_step step, const char *busid,
                         const struct yk_usbip_paths *paths)
 {
@@ -192,7 +159,8 @@ int yk_usbip_binder_act(enum yk_usbip_step step, const char *busid,
         size = snprintf(path, sizeof path, "%s/bind", host);
         break;
     case YK_USBIP_UNBIND:
-        return unbind(busid, paths);
+        size = snprintf(path, sizeof path, "%s/unbind", host);
+        break;
     /* Binds the generic "usb" driver, which lets each interface find its own driver. */
     case YK_USBIP_RETURN:
         size = snprintf(path, sizeof path, "%.*s/usb/bind", (int)(strrchr(host, '/') - host), host);

@@ -22,9 +22,6 @@ void yk_usbip_device_name(char *out, size_t capacity, const char *busid, const c
  * busids there. */
 bool yk_usbip_table_has(struct yk_slice text, const char *busid, size_t *count);
 
-/* Opens the device's node in the folder `dev`, with the flags of open(). */
-int yk_usbip_device_open(const char *busid, unsigned long devnum, int flags, const char *dev);
-
 /* Performs a step and returns 0 or an errno. May block until drivers react: call it in a thread. */
 int yk_usbip_binder_act(enum yk_usbip_step step, const char *busid,
                         const struct yk_usbip_paths *paths);

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "base/sysfs.h"
-#include "drivers/usbip/source/binder_sysfs.h"
+#include "drivers/usbip/source/device_node.h"
 
 static unsigned long read_devnum(const char *busid, const char *folder, const char *devices)
 {

@@ -8,6 +8,7 @@
 #include "drivers/usbip/missing.h"
 #include "drivers/usbip/source/binder_journal.h"
 #include "drivers/usbip/source/binder_sysfs.h"
+#include "drivers/usbip/source/device_node.h"
 #include "drivers/usbip/source/locate.h"
 #include "drivers/usbip/source/producer_internal.h"
 #include "drivers/usbip/usbip.h"
@@ -50,6 +51,20 @@ static void update_pin(struct producer *self)
     }
 }
 
+/* usbip-host resets a device when its importer disconnects, but not when it is unbound. A disk that
+ * was cut off in the middle of a command would then fail for the next importer, whose own resets
+ * do not reach it. Returns 0 or an errno. */
+static int reset_if_cut_off(const struct producer *self)
+{
+    const struct yk_usbip_item *item = self->act.item;
+
+    if (self->act.step != YK_USBIP_UNBIND || self->act.error != 0 ||
+        item->seen.status != YK_USBIP_EXPORT_USED) {
+        return 0;
+    }
+    return yk_usbip_device_reset(item->busid, item->seen.devnum, self->paths->dev);
+}
+
 static void act(void *owner)
 {
     struct producer *self = owner;
@@ -59,6 +74,7 @@ static void act(void *owner)
     self->act.error = self->act.step == YK_USBIP_ACQUIRE && host_needs(self, busid, self->act.use)
                           ? EBUSY
                           : yk_usbip_binder_act(self->act.step, busid, self->paths);
+    self->act.reset_error = reset_if_cut_off(self);
     update_pin(self);
 }
 
@@ -75,6 +91,11 @@ static void report_step(const struct producer *self)
         }
     } else if (word != NULL) {
         self->env.log(self->env.host, YK_LOG_INFO, "%s: %s", self->act.item->busid, word);
+    }
+    if (self->act.reset_error != 0) {
+        self->env.log(self->env.host, YK_LOG_WARNING,
+                      "%s: cannot reset the device after its import: %s; replug it if it fails",
+                      self->act.item->busid, strerror(self->act.reset_error));
     }
 }
 

@@ -42,7 +42,7 @@ struct producer {
         bool busy;
         enum yk_usbip_step step;
         struct yk_usbip_item *item;
-        int error;
+        int error, reset_error;
         char use[YK_USBIP_USE_MAX];
     } act;
     struct yk_usbip_daemon daemon;

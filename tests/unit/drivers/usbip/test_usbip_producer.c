@@ -1,4 +1,5 @@
 /* Tests a usbip producer's configuration, and its driver on a simulated sysfs. */
+#include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
@@ -719,6 +720,32 @@ START_TEST(a_stop_does_not_wait_for_a_disk_that_is_not_imported)
 }
 END_TEST
 
+/* A plain file refuses the reset, so the log shows that it was tried, and on which node. */
+static void close_with_node(bool is_imported)
+{
+    open_bound(CLASS_HID, is_imported);
+    in_tree("mkdir -p bus/usb/001; touch bus/usb/001/002");
+    put("drivers/usbip-host/unbind", "", 0600);
+    close_producer();
+    ck_assert_ptr_nonnull(strstr(logged, "1-1: unbound"));
+}
+
+START_TEST(a_device_that_is_taken_from_its_importer_is_reset)
+{
+    close_with_node(true);
+    ck_assert_ptr_nonnull(strstr(logged, "1-1: cannot reset the device after its import"));
+    ck_assert_ptr_nonnull(strstr(logged, strerror(ENOTTY)));
+}
+END_TEST
+
+START_TEST(a_device_without_an_importer_is_not_reset)
+{
+    kernel_need(KERNEL_SUBREAPER);
+    close_with_node(false);
+    ck_assert_ptr_null(strstr(logged, "reset"));
+}
+END_TEST
+
 START_TEST(a_stop_does_not_wait_for_a_keyboard)
 {
     open_bound(CLASS_HID, true);
@@ -790,6 +817,8 @@ int main(void)
         an_empty_socket_is_no_fault_and_reserves_the_longest_media,
         a_mounted_device_is_taken_only_after_it_was_unmounted,
         a_stop_does_not_wait_for_a_disk_that_is_not_imported,
+        a_device_that_is_taken_from_its_importer_is_reset,
+        a_device_without_an_importer_is_not_reset,
         a_stop_does_not_wait_for_a_keyboard,
         a_stop_waits_until_the_port_has_detached_a_disk,
         a_stop_names_a_port_whose_flush_has_failed,
