@@ -95,8 +95,9 @@ bool yk_session_check(struct yk_call *call, bool is_use)
 
 static bool has_site(const json_t *account)
 {
-    return yk_rank_from(yk_text_of(account, "role")) == YK_RANK_ADMIN &&
-           json_object_get(account, "rooms") == NULL;
+    struct yk_rights rights = yk_rights_in(account);
+
+    return yk_is_site_admin(&rights);
 }
 
 bool yk_is_site_owner(const json_t *account)

@@ -24,17 +24,23 @@ const char *yk_rank_name(enum yk_rank rank)
     return rank_names[rank];
 }
 
-struct yk_rights yk_rights_of(struct yk_control *control, const char *account)
+struct yk_rights yk_rights_in(const json_t *record)
 {
-    const json_t *record = yk_record(control, "accounts", account);
-
-    return (struct yk_rights){.control = control,
-                              .account = account,
-                              .rank = yk_text_is(account, YK_CONTROL_ROOT)
-                                          ? YK_RANK_ADMIN
-                                          : yk_rank_from(yk_text_of(record, "role")),
+    return (struct yk_rights){.rank = yk_rank_from(yk_text_of(record, "role")),
                               .rooms = json_object_get(record, "rooms"),
                               .content = json_object_get(record, "content")};
+}
+
+struct yk_rights yk_rights_of(struct yk_control *control, const char *account)
+{
+    struct yk_rights rights = yk_rights_in(yk_record(control, "accounts", account));
+
+    rights.control = control;
+    rights.account = account;
+    if (yk_text_is(account, YK_CONTROL_ROOT)) {
+        rights.rank = YK_RANK_ADMIN;
+    }
+    return rights;
 }
 
 const char *yk_room_in(const char *word)
