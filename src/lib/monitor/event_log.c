@@ -96,12 +96,12 @@ void yk_event_log_heartbeat(struct yk_event_log *event_log, struct yk_slice json
     }
 }
 
-void yk_event_log_list(const struct yk_event_log *event_log, bool only_notable, FILE *out)
+void yk_event_log_list(const struct yk_event_log *event_log, enum yk_event_list list, FILE *out)
 {
-    size_t left = only_notable ? event_log->notable_count : event_log->count;
+    size_t left = list == YK_ALL_EVENTS ? event_log->count : event_log->notable_count;
 
     for (const struct yk_kept_event *event = event_log->kept; left > 0; event++) {
-        bool is_listed = event->is_notable || !only_notable;
+        bool is_listed = list == YK_ALL_EVENTS || event->is_notable;
 
         left -= is_listed;
         if (is_listed && left < YK_EVENT_LOG_LISTED) {

@@ -17,6 +17,8 @@
 #define YK_EVENT_LOG_PER_SECOND 1000
 #define YK_EVENT_LOG_ID_MAX 40 /* "LIFE-NUMBER" */
 
+enum yk_event_list { YK_ALL_EVENTS, YK_NOTABLE_EVENTS };
+
 struct yk_event_log {
     char life[17];   /* random hex digits, new at each start */
     uint64_t newest; /* number of the newest event; 0: none */
@@ -47,7 +49,7 @@ void yk_event_log_add(struct yk_event_log *event_log, struct yk_slice json, bool
 /* Stores a copy of the JSON for the next heartbeat. */
 void yk_event_log_heartbeat(struct yk_event_log *event_log, struct yk_slice json);
 /* Writes the latest events, oldest first, with commas between them. */
-void yk_event_log_list(const struct yk_event_log *event_log, bool only_notable, FILE *out);
+void yk_event_log_list(const struct yk_event_log *event_log, enum yk_event_list list, FILE *out);
 
 /* The functions for the stream of struct yk_http_content. An event whose message would be larger
  * than YK_HTTP_MESSAGE_MAX bytes is reported as missed. */

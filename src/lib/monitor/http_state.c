@@ -356,9 +356,9 @@ bool yk_http_view_lists(const struct yk_http_view *view, FILE *out, struct yk_ht
         fputs("],\"operations\":[", out);
         put_operations(view, out);
         fputs("\"events\":[", out);
-        yk_event_log_list(&view->event_log, false, out);
+        yk_event_log_list(&view->event_log, YK_ALL_EVENTS, out);
         fputs("],\"notable_events\":[", out);
-        yk_event_log_list(&view->event_log, true, out);
+        yk_event_log_list(&view->event_log, YK_NOTABLE_EVENTS, out);
         fputs("]}\n", out);
         making->done = true;
         break;

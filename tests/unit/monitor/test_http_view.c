@@ -282,7 +282,7 @@ START_TEST(a_flood_of_drops_is_streamed_and_pushes_no_notable_event_out)
 {
     struct yk_http_cursor cursor;
     char out[YK_HTTP_MESSAGE_MAX];
-    json_t *before, *after;
+    json_t *before, *after, *events;
 
     start();
     for (unsigned i = 0; i < YK_EVENT_LOG_LISTED + 5; i++) {
@@ -299,6 +299,11 @@ START_TEST(a_flood_of_drops_is_streamed_and_pushes_no_notable_event_out)
         ck_assert_ptr_nonnull(strstr(out, "\"what\":\"rx-drop\""));
     }
     after = state();
+    events = json_object_get(after, "events");
+    ck_assert_uint_eq(json_array_size(events), YK_EVENT_LOG_LISTED);
+    ck_assert_str_eq(text_at(json_array_get(events, 0), "what"), "rx-drop");
+    ck_assert_str_eq(text_at(json_array_get(events, YK_EVENT_LOG_LISTED - 1), "event"),
+                     text_at(after, "event"));
     ck_assert_uint_eq(json_array_size(json_object_get(after, "notable_events")),
                       YK_EVENT_LOG_LISTED);
     ck_assert(
@@ -329,33 +334,6 @@ START_TEST(the_state_has_the_last_events_with_the_node_after_them)
     ck_assert_str_eq(text_at(last, "text"), "pending, was active");
     ck_assert_str_eq(text_at(json_object_get(last, "node"), "state"), "pending");
     ck_assert_str_eq(text_at(json_object_get(last, "node"), "presence"), "live");
-    json_decref(object);
-    stop();
-}
-END_TEST
-
-START_TEST(reports_of_drops_are_events_but_displace_no_notable_one)
-{
-    json_t *object, *events;
-
-    start();
-    snoop_producer(&rig, "enc-1", YK_STATE_IDLE);
-    tell();
-    for (unsigned i = 0; i < YK_EVENT_LOG_MAX; i++) {
-        snoop_pass(&rig, 10 * YK_MS);
-        snoop_event(&rig, "enc-1", YK_EVENT_RX_DROP);
-        tell();
-    }
-    ck_assert_uint_eq(view.event_log.newest, 1 + YK_EVENT_LOG_MAX);
-    object = state();
-    events = json_object_get(object, "events");
-    ck_assert_uint_eq(json_array_size(events), YK_EVENT_LOG_LISTED);
-    ck_assert_str_eq(text_at(json_array_get(events, 0), "what"), "rx-drop");
-    ck_assert_str_eq(text_at(json_array_get(events, YK_EVENT_LOG_LISTED - 1), "event"),
-                     text_at(object, "event"));
-    events = json_object_get(object, "notable_events");
-    ck_assert_uint_eq(json_array_size(events), 1);
-    ck_assert_str_eq(text_at(json_array_get(events, 0), "what"), "node-new");
     json_decref(object);
     stop();
 }
@@ -504,7 +482,6 @@ int main(void)
         an_operation_of_which_only_the_answer_was_heard_has_no_age,
         a_flood_of_drops_is_streamed_and_pushes_no_notable_event_out,
         the_state_has_the_last_events_with_the_node_after_them,
-        reports_of_drops_are_events_but_displace_no_notable_one,
         notes_say_what_an_operator_should_know,
         hostile_text_reaches_programs_as_it_was_announced,
         an_event_is_one_line_whatever_is_in_it,
