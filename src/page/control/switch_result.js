@@ -7,7 +7,10 @@
 
 const FAULT_END_MS = 2000;
 
-/** @type {SwitchResult & {said?: Answer, faulty?: Set<string>}} `faulty`: the blamed devices that the page has seen with a fault */
+/**
+ * Of the blamed devices, `faulty` has those that the page has seen with a fault, and `ending` those that wait for a timer.
+ * @type {SwitchResult & {said?: Answer, faulty?: Set<string>, ending?: Set<string>}}
+ */
 let lastSwitch = { request: 0, lines: [] };
 
 /** @param {SwitchResult} result */
@@ -24,7 +27,7 @@ function reportOutcome(result) {
 
 /** @param {SwitchResult} result */
 function followSwitch(result) {
-  lastSwitch = { ...result, said: reportOutcome(result), faulty: new Set() };
+  lastSwitch = { ...result, said: reportOutcome(result), faulty: new Set(), ending: new Set() };
   followFaults();
 }
 
@@ -52,9 +55,13 @@ function followFaults() {
   const blamed = result.lines.filter((line) => line.verdict && isApplied(line)).map(({ verdict }) => verdict.node);
   const hasEnded = (/** @type {string} */ node) => result.faulty.has(node) && !findDevice(node)?.verdict;
   blamed.filter((node) => findDevice(node)?.verdict).forEach((node) => result.faulty.add(node));
-  const ending = blamed.filter(hasEnded);
-  if (ending.length > 0) {
-    setTimeout(() => endFaults(result, ending.filter(hasEnded)), FAULT_END_MS);
+  const nodes = blamed.filter((node) => hasEnded(node) && !result.ending.has(node));
+  if (nodes.length > 0) {
+    nodes.forEach((node) => result.ending.add(node));
+    setTimeout(() => {
+      nodes.forEach((node) => result.ending.delete(node));
+      endFaults(result, nodes.filter(hasEnded));
+    }, FAULT_END_MS);
   }
 }
 
