@@ -31,7 +31,7 @@ CONTROL_STYLES += $(addprefix control/,forms.css settings/settings.css grid/grid
 export QRCODE_JS ?= /usr/share/javascript/qrcode-generator/qrcode.js
 
 # Presets
-CONTROL_SCRIPTS += $(addprefix control/presets/,map.js save_dialog.js report.js edits.js update.js channels.js details.js tab.js)
+CONTROL_SCRIPTS += $(addprefix control/presets/,confirm.js map.js save_dialog.js report.js edits.js update.js channels.js details.js tab.js)
 CONTROL_STYLES += control/presets/presets.css
 
 # Devices
