@@ -105,12 +105,12 @@ def test_a_device_removed_on_this_host_is_made_anew(building):
 
 
 def test_a_producer_that_says_nothing_holds_nobody_up(building):
-    silent = building.desk.spawn("silent.log", "nc -l -p 3500 -e sleep 1000")
+    silent = building.desk.spawn("silent.log", "nc -ll -p 3500 -e sleep 1000")
     announce(building, ["1-1"], tcp_port=3500)
     here = sink(building)
     here.wait_hears("source")
     here.pair("source", wait="applied")
-    here.wait_log("1-1 from 10.77.0.1:3500: timed out")  # nc then ends, and the next error differs
+    here.wait_log("1-1 from 10.77.0.1:3500: timed out")
     here.wait_state("error")
     here.unpair()
     nothing_is_left(building.screen)
