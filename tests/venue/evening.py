@@ -134,11 +134,16 @@ def switches_and_a_dead_source(evening):
     gateway.on_play = lambda group: None
     cam.start()
     case.send_stream(cam)  # any earlier, the fallback could end while the source is still offline
-    evening.expect(
-        cam=["back after T; restarted without a clean stop *"],
-        left=[f"shows {CAM} again"],
-        right=[f"shows {CAM} again"],
-    )
+    back = {
+        "cam": ["back after T; restarted without a clean stop *"],
+        "left": [f"shows {CAM} again"],
+        "right": [f"shows {CAM} again"],
+    }
+    evening.expect(**back)
+    cam.kill()  # this time, its stream goes on
+    evening.expect(cam=["Offline: last seen T ago* [offline]"], left=[dead], right=[dead])
+    cam.start()
+    evening.expect(**back)
     evening.yoke("unpair", "right")
     gateway.viewer = {"viewer": "absent"}
     evening.expect(right=["has no source; switched by a command on *"], left=["warning: * [browser-closed]"])
@@ -227,7 +232,7 @@ def test_an_evening_is_told_live_and_from_its_recording(lab):
     changes = evening.yoke("snoop", "-q", "--json", "--read", str(evening.capture)).json()
     equal(
         [line["detail"]["code"] for line in changes if (line["id"], line["what"]) == ("right", "condition")],
-        ["no-stream", "source-offline", "source-offline"],
+        ["no-stream", *["source-offline"] * 4],
         "the faults that -q --json adds",
     )
     quiet = evening.yoke("snoop", "-q", "--read", str(evening.capture)).out
