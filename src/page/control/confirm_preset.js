@@ -1,4 +1,4 @@
-// confirm.js - the second press that a preset needs if it asks first.
+// confirm_preset.js - the second press that a preset needs if it asks first.
 
 const CONFIRM_MS = 4000;
 /** @type {{salvo: string | null, timer: number}} the preset whose button says "Confirm" */
