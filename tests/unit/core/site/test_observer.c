@@ -237,6 +237,48 @@ START_TEST(another_body_than_the_one_heard_that_governs_is_ambiguous)
 }
 END_TEST
 
+static struct yk_pairing waiting_for(const char *consumer)
+{
+    struct yk_id id = id_of(consumer);
+
+    return yk_observer_waiting(rig.observer, &id);
+}
+
+START_TEST(the_newest_unanswered_switch_waits_for_an_offline_consumer)
+{
+    snoop_init(&rig);
+    snoop_consumer(&rig, "dec-1", "enc-1", 2, "op-b", YK_STATE_ACTIVE);
+    snoop_pass(&rig, YK_PEER_TIMEOUT);
+    ck_assert_uint_eq(waiting_for("dec-1").version.n, 0);
+    snoop_intent(&rig, "cli-1", "dec-1", "enc-2", 1, "op-a"); /* older than its pairing */
+    ck_assert_uint_eq(waiting_for("dec-1").version.n, 0);
+    snoop_intent(&rig, "cli-1", "dec-1", "enc-4", 4, "op-d");
+    snoop_intent(&rig, "cli-1", "dec-1", "enc-3", 3, "op-c");
+    ck_assert_uint_eq(waiting_for("dec-1").version.n, 4);
+    ck_assert_str_eq(waiting_for("dec-1").producer.text, "enc-4");
+    snoop_ack(&rig, "dec-1", 4, "op-d", true, YK_REASON_APPLIED);
+    ck_assert_uint_eq(waiting_for("dec-1").version.n, 0);
+    snoop_fini(&rig);
+}
+END_TEST
+
+START_TEST(no_switch_waits_for_a_producer_or_for_a_live_or_unknown_consumer)
+{
+    static const char *const nodes[] = {"enc-2", "live", "unknown"};
+
+    snoop_init(&rig);
+    snoop_producer(&rig, "enc-2", YK_STATE_IDLE);
+    snoop_pass(&rig, YK_PEER_TIMEOUT);
+    snoop_consumer(&rig, "live", NULL, 0, "", YK_STATE_IDLE);
+    for (size_t i = 0; i < sizeof nodes / sizeof *nodes; i++) {
+        snoop_intent(&rig, "cli-1", nodes[i], "enc-1", 1, "op-a");
+        ck_assert_uint_eq(newest_of(nodes[i])->version.n, 1);
+        ck_assert_uint_eq(waiting_for(nodes[i]).version.n, 0);
+    }
+    snoop_fini(&rig);
+}
+END_TEST
+
 START_TEST(the_four_highest_versions_of_a_consumer_are_kept)
 {
     const struct yk_operation *list[YK_OPERATIONS_MAX];
@@ -564,6 +606,24 @@ static bool is_explained(const char *node, uint8_t host)
     return refused.why == YK_REFUSED_KEY && yk_id_equal(&refused.origin, &id);
 }
 
+START_TEST(only_recent_refusals_with_the_given_reason_are_listed)
+{
+    snoop_init(&rig);
+    refuse_at("earlier", 1, YK_OWN_NETWORK);
+    rig.now += YK_REFUSED_RECENT;
+    refuse_at("recent", 2, YK_OWN_NETWORK);
+
+    const struct yk_site *site = &rig.observer->site;
+    const struct yk_refused *refused = yk_site_next_refused(site, YK_REFUSED_KEY, NULL, rig.now);
+
+    ck_assert_ptr_nonnull(refused);
+    ck_assert_str_eq(refused->origin.text, "recent");
+    ck_assert_ptr_null(yk_site_next_refused(site, YK_REFUSED_KEY, refused, rig.now));
+    ck_assert_ptr_null(yk_site_next_refused(site, YK_REFUSED_AHEAD, NULL, rig.now));
+    snoop_fini(&rig);
+}
+END_TEST
+
 START_TEST(a_host_stands_for_its_nodes_only_while_too_many_are_refused)
 {
     snoop_init_keys(&rig, "the key", "the key");
@@ -608,6 +668,7 @@ int main(void)
         only_announcements_keep_a_node_live,
         a_state_is_told_once_by_event_or_by_announcement,
         nodes_are_forgotten_after_a_day,
+        only_recent_refusals_with_the_given_reason_are_listed,
         a_host_stands_for_its_nodes_only_while_too_many_are_refused,
         a_rack_displaces_neither_other_hosts_nor_the_sought_node,
         two_senders_under_one_id_are_noticed,
@@ -620,6 +681,8 @@ int main(void)
         an_ack_may_come_before_its_intent,
         two_bodies_of_one_version_are_ambiguous_whatever_is_acked,
         another_body_than_the_one_heard_that_governs_is_ambiguous,
+        the_newest_unanswered_switch_waits_for_an_offline_consumer,
+        no_switch_waits_for_a_producer_or_for_a_live_or_unknown_consumer,
         the_four_highest_versions_of_a_consumer_are_kept,
         a_bad_signature_is_shown_and_changes_nothing,
         a_frame_that_is_dropped_has_no_key,

@@ -164,6 +164,25 @@ START_TEST(a_tool_takes_over_what_a_local_agent_knows)
 }
 END_TEST
 
+START_TEST(a_loss_that_an_agent_reports_is_a_timeout_only_after_that_much_silence)
+{
+    struct yk_id early = cli_id("early"), late = cli_id("late");
+
+    cli_rig_init(&rig);
+    hear(node("early", 7), sender(1, PORT, 0));
+    hear(node("late", 8), sender(1, PORT, 0));
+
+    yk_time timeout = rig.now + YK_PEER_TIMEOUT;
+
+    yk_peers_note_presence(&site->peers, &early, YK_PRESENCE_LOST, timeout - 1);
+    ck_assert_uint_eq(yk_census_count(&site->peers.census, PORT).lost, 1);
+    ck_assert_uint_eq(site->peers.census.lost_at, 0);
+    yk_peers_note_presence(&site->peers, &late, YK_PRESENCE_LOST, timeout + YK_HOUR);
+    ck_assert_uint_eq(yk_census_count(&site->peers.census, PORT).lost, 2);
+    ck_assert_uint_eq(site->peers.census.lost_at, timeout);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -174,6 +193,7 @@ int main(void)
         an_invalid_frame_is_no_evidence,
         a_full_table_drops_the_longest_silent_sender_but_not_for_a_replay,
         a_tool_takes_over_what_a_local_agent_knows,
+        a_loss_that_an_agent_reports_is_a_timeout_only_after_that_much_silence,
         NULL,
     };
 

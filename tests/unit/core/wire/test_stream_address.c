@@ -110,6 +110,16 @@ START_TEST(only_a_byte_in_an_object_is_a_ttl)
 }
 END_TEST
 
+START_TEST(only_true_in_an_object_admits_browsers)
+{
+    ck_assert(yk_media_admits_browsers(yk_slice_of("{\"browsers\":true}")));
+    ck_assert(!yk_media_admits_browsers(yk_slice_of("{\"browsers\":\"true\"}")));
+    ck_assert(!yk_media_admits_browsers(yk_slice_of("{}")));
+    ck_assert(!yk_media_admits_browsers(yk_slice_of("true")));
+    ck_assert(!yk_media_admits_browsers(yk_slice_of("")));
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -118,6 +128,7 @@ int main(void)
         addresses_differ_by_port_and_by_usability,
         senders_programs_and_languages_can_share_an_address,
         only_a_byte_in_an_object_is_a_ttl,
+        only_true_in_an_object_admits_browsers,
         NULL,
     };
 
