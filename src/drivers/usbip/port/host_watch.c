@@ -98,17 +98,17 @@ static void on_timer(uv_timer_t *timer)
     }
     send_probe(watch);
     if (is_new) {
-        watch->unreachable(watch->owner);
+        watch->on_unreachable(watch->owner);
     }
 }
 
 int yk_usbip_host_watch_open(struct yk_usbip_host_watch *watch, uv_loop_t *loop, void *owner,
-                             void (*unreachable)(void *owner))
+                             void (*on_unreachable)(void *owner))
 {
     int error;
 
     *watch = (struct yk_usbip_host_watch){
-        .owner = owner, .unreachable = unreachable, .epoll = epoll_create1(EPOLL_CLOEXEC)};
+        .owner = owner, .on_unreachable = on_unreachable, .epoll = epoll_create1(EPOLL_CLOEXEC)};
     if (watch->epoll < 0) {
         return errno;
     }

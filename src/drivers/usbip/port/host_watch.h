@@ -10,12 +10,12 @@
 
 #define YK_USBIP_PROBE_MS 500 /* between probes */
 #define YK_USBIP_PROBES 7     /* unanswered in a row: the host is unreachable */
-/* The longest time from the loss of the host to the call of `unreachable`. */
+/* The longest time from the loss of the host to the call of `on_unreachable`. */
 #define YK_USBIP_UNREACHABLE_MS ((YK_USBIP_PROBES + 1) * YK_USBIP_PROBE_MS)
 
 struct yk_usbip_host_watch {
     void *owner;
-    void (*unreachable)(void *owner); /* called from the loop when is_unreachable becomes true */
+    void (*on_unreachable)(void *owner); /* called from the loop when is_unreachable becomes true */
     bool is_unreachable;
     yk_time answered_at;        /* 0: never */
     struct sockaddr_in address; /* all zero: nothing is watched */
@@ -28,7 +28,7 @@ struct yk_usbip_host_watch {
 
 /* Returns 0 or an errno. */
 int yk_usbip_host_watch_open(struct yk_usbip_host_watch *watch, uv_loop_t *loop, void *owner,
-                             void (*unreachable)(void *owner));
+                             void (*on_unreachable)(void *owner));
 /* Watches the host and port of `target`; NULL: nothing. The same ones again change nothing. */
 void yk_usbip_host_watch_set(struct yk_usbip_host_watch *watch,
                              const struct yk_usbip_target *target);
