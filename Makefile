@@ -46,10 +46,10 @@ WARN = -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototype
        -Wformat=2 -Wwrite-strings -Wpointer-arith -Wnull-dereference -Wimplicit-fallthrough \
        $(if $(filter 1,$(WERROR)),-Werror)
 # Shadow stacks and branch targets, where the processor may have them.
-HARDEN_x86_64-linux-gnu = -fcf-protection
-HARDEN_aarch64-linux-gnu = -mbranch-protection=standard
+HARDEN_x86_64 = -fcf-protection
+HARDEN_aarch64 = -mbranch-protection=standard
 HARDEN = $(if $(SAN)$(findstring _FORTIFY_SOURCE,$(CPPFLAGS) $(CFLAGS)),,-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2) \
-         -fstack-protector-strong -fstack-clash-protection $(HARDEN_$(MACHINE))
+         -fstack-protector-strong -fstack-clash-protection $(HARDEN_$(firstword $(subst -, ,$(MACHINE))))
 # RELEASE=1 optimises the core as one object: a second's edit would take four to build (ADR 27).
 # clang has no -flinker-output, so it builds the core file by file.
 CORE_OPT = $(if $(RELEASE),$(if $(IS_CLANG),,-flto=auto -ffunction-sections))
