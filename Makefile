@@ -58,7 +58,8 @@ PIC = -fPIC -fvisibility=hidden
 OPT ?= -O2
 # CPPFLAGS, CFLAGS and LDFLAGS belong to the caller. They come last, so they take precedence.
 ALL_CPPFLAGS = $(addprefix -I,$(SOURCE_ROOTS)) -D_GNU_SOURCE -DYK_VERSION='"$(VERSION)"' -DYK_LIBEXECDIR='"$(LIBEXECDIR)"' $(TIME64) $(CPPFLAGS)
-ALL_CFLAGS = -std=c17 -g $(OPT) $(WARN) $(HARDEN) $(PIC) $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer) $(CFLAGS)
+# C23, by the name that Debian 12's gcc knows. That compiler builds the packages for Debian 12.
+ALL_CFLAGS = -std=c2x -g $(OPT) $(WARN) $(HARDEN) $(PIC) $(if $(SAN),-fsanitize=$(SAN) -fno-sanitize-recover=all -fno-omit-frame-pointer) $(CFLAGS)
 ALL_LDFLAGS = -pie -Wl,-z,relro,-z,now,-z,noexecstack -Wl,--as-needed,--gc-sections $(if $(SAN),-fsanitize=$(SAN)) $(LDFLAGS)
 # Instrumented code takes the sanitizer's functions from the program that loads it.
 MODULE_LDFLAGS = $(filter-out -pie,$(ALL_LDFLAGS)) -shared $(if $(SAN),,-Wl,-z,defs)

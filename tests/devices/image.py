@@ -154,7 +154,7 @@ def compile_probe(target, *compiler):
                 "env",
                 "LC_ALL=C",
                 *compiler,
-                "-std=c17",
+                "-std=c2x",
                 "-D_GNU_SOURCE",
                 *source_tree.include_flags(),
                 "-o",

@@ -20,7 +20,7 @@ from toolchain import BUILD, HERE, NODE_MODULES
 # The Makefile's include paths, and placeholders for the macros that it defines.
 C_FLAGS = [
     "-xc",
-    "-std=c17",
+    "-std=c2x",
     *(f"-I{folder}" for folder in inputs.INCLUDE_PATH),
     "-D_GNU_SOURCE=",
     "-DYK_BUILD_TIME=1",
