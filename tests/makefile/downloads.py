@@ -115,7 +115,7 @@ class Downloads(unittest.TestCase):
 
     def npm_ci(self, file: str) -> tuple[subprocess.CompletedProcess[str], int]:
         if not shutil.which("npm"):
-            self.skipTest("npm is not installed; tools/deps lint installs it")
+            self.skipTest("npm is not installed; install Node.js 26")
         registry = self.enterContext(Registry())
         threading.Thread(target=registry.serve_forever, args=(0.01,), daemon=True).start()
         self.addCleanup(registry.shutdown)

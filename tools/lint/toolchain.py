@@ -19,7 +19,7 @@ class ToolError(Exception):
 def system(name: str) -> str:
     if path := shutil.which(name):
         return path
-    raise ToolError(f"{name} is not on PATH; install it with tools/deps lint")
+    raise ToolError(f"{name} is not on PATH; run tools/deps lint")
 
 
 def install(argv: list[str], remedy: str) -> None:

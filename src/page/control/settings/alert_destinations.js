@@ -20,7 +20,7 @@ const WEBHOOK_FORMATS = {
 
 /** @param {AlertWebhook} webhook */
 const webhookFormatOf = ({ format, text_only }) =>
-  /** @type {keyof WEBHOOK_FORMATS} */ (format === "json" && text_only ? "text" : format);
+  /** @type {keyof typeof WEBHOOK_FORMATS} */ (format === "json" && text_only ? "text" : format);
 
 /** @param {{host: string} | null} saved */
 function secretUrlField(saved) {
