@@ -164,6 +164,7 @@ devices-test: screen encoder ## test: sound and decoder devices, with a real ker
 
 devices-armhf: ## test: the sandbox on an emulated armhf kernel
 	$(Q)tools/deps devices-armhf
+	$(Q)tools/deps-compiler arm-linux-gnueabihf-gcc
 	$(Q)tests/devices/run armhf
 
 model: ## test: check the model of pairing with spin (docs/model)
@@ -218,8 +219,8 @@ $(BUILD)/tests/unit/%.o: tests/unit/%.c VERSION
 # Optimizing a test takes longer than running it. The rigs and the code under test stay optimized.
 $(UNIT_SOURCES:%.c=$(BUILD)/%.o): OPT = -O0
 $(UNIT_SOURCES:%.c=$(BUILD)/%.o): HARDEN = -fstack-protector-strong
-# gold links the many test programs in less than half the time.
-TEST_LINKER := $(if $(SAN)$(IS_CLANG),,$(if $(wildcard /usr/bin/$(MACHINE)-ld.gold),$(if $(filter x86_64-%,$(MACHINE)),-fuse-ld=gold)))
+# gold links the many test programs in less than half the time. It cannot load the plugin of a downloaded compiler.
+TEST_LINKER := $(if $(SAN)$(IS_CLANG),,$(if $(wildcard /usr/bin/$(MACHINE)-ld.gold),$(if $(filter x86_64-%,$(MACHINE)),-fuse-ld=gold -fno-use-linker-plugin)))
 $(foreach test,$(UNIT_SOURCES:.c=),$(eval $(BUILD)/tests/$(notdir $(test)): $(BUILD)/$(test).o))
 # An agent looks for this program in its own folder.
 $(BUILD)/tests/test_usbip_link $(BUILD)/tests/test_input_driver: $(BUILD)/tests/yoke-usb-link

@@ -1,4 +1,7 @@
-"""The groups in src. They are include roots, so their names appear neither in an #include nor in build/."""
+"""What the Makefile knows of the source: the versions that it requires, and the groups in src.
+
+The groups are include roots, so their names appear neither in an #include nor in build/.
+"""
 
 import pathlib
 import re
@@ -7,6 +10,7 @@ SRC = pathlib.Path(__file__).resolve().parents[2] / "src"
 GROUPS = re.findall(r"^SOURCE_GROUPS := (.*)", (SRC.parent / "Makefile").read_text(encoding="utf-8"), re.MULTILINE)[
     0
 ].split()
+VERSIONS = dict(re.findall(r"^(\w+)=(.*)", (SRC.parent / "tools/versions").read_text(encoding="utf-8"), re.MULTILINE))
 
 
 def roots(src: pathlib.Path = SRC) -> list[pathlib.Path]:

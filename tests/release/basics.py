@@ -31,7 +31,7 @@ class Checkout:
             lab.dir / name for name in ("a checkout", "key.pem", "the output", "parts")
         )
         self.release = self.out / NAME
-        self.env = {"PATH": os.environ["PATH"], "LOG": str(self.log)}
+        self.env = {"PATH": os.environ["PATH"], "LOG": str(self.log), "GCC": "16.2.0-3"}
         self.make_key()
         shutil.copytree(ROOT / "tools/release", self.path / "tools/release")
         self.git("init")
@@ -40,6 +40,7 @@ class Checkout:
                 "VERSION": VERSION,
                 "CHANGELOG.md": f"## {VERSION}\n",
                 "debian/changelog": f"yoke ({VERSION}) unstable\n",
+                "tools/compiler": '#!/bin/sh\necho "$2 $GCC"\n',
                 **{
                     name: f'#!/bin/sh -e\n{text}\necho $part >>"$LOG"\neval "$HOOK"\n'
                     for name, text in STAND_INS.items()
@@ -93,6 +94,16 @@ def test_changed_and_truncated_files_fail_verification(lab):
     checkout.succeeds()
     equal(checkout.built(), PARTS, "the parts")
     download.check_verification(checkout.release, lab.dir / "download")
+
+
+def test_the_compilers_are_recorded(lab):
+    checkout = Checkout(lab)
+    checkout.succeeds()
+    equal(
+        [line for line in (checkout.release / "build.txt").read_text().splitlines() if line.startswith("compiler")],
+        ["compiler for amd64 = x86_64-linux-gnu 16.2.0-3", "compiler for arm64 = aarch64-linux-gnu 16.2.0-3"],
+        "build.txt",
+    )
 
 
 def test_bad_input_is_refused_before_any_work(lab):
@@ -152,12 +163,13 @@ def test_a_run_resumes_after_a_full_disk(lab):
     equal(checkout.built(), [], "the parts of the second run")
 
 
-def test_work_of_another_commit_key_or_option_is_not_resumed(lab):
+def test_work_of_another_commit_key_compiler_or_option_is_not_resumed(lab):
     checkout = Checkout(lab)
     checkout.fails("resume", hook=FAIL_IN_LAST_PART)
     for what, change in (
         ("commit", lambda: checkout.commit({"new": ""})),
         ("key", checkout.make_key),
+        ("compiler", lambda: checkout.env.update(GCC="16.2.0-4")),
         ("option", lambda: checkout.env.update(DEB_BUILD_OPTIONS="noopt")),
     ):
         change()

@@ -4,7 +4,7 @@ set -euo pipefail
 umask 022
 export LC_ALL=C.UTF-8 PATH=$PATH:/usr/sbin:/sbin
 
-declare -A suites=([12]=bookworm [13]=trixie)
+declare -A suites=([12]=bookworm [13]=trixie) triplets=([amd64]=x86_64-linux-gnu [arm64]=aarch64-linux-gnu)
 # shellcheck disable=SC2034 # for the scripts
 architectures=(amd64 arm64) image_debian=13 version=$(cat VERSION)
 roots=$(realpath -m "${YOKE_ROOTS:-build/roots}")
@@ -26,6 +26,11 @@ require_host() {
 require_key() {
     [[ $(openssl pkey -in "$1" -noout -text_pub 2>/dev/null) = ED25519* ]] ||
         fail "$1 is not an Ed25519 private key; restore it, or set IMAGE_KEY"
+}
+
+# fetch_compiler ARCH: provides the compiler for that architecture in $roots/gcc/bin, and prints its version.
+fetch_compiler() {
+    tools/compiler "$roots/gcc" "${triplets[$1]}"
 }
 
 # lock FOLDER: reserves it until this script ends.
