@@ -12,6 +12,7 @@ import subprocess
 import time
 from collections.abc import Iterable
 
+from source_tree import VERSIONS
 from toolchain import HERE
 
 FOLDER = pathlib.Path(os.environ["YOKE_CACHE"], "lint").absolute() if os.environ.get("YOKE_CACHE") else None
@@ -27,7 +28,7 @@ def digest(path: str) -> str:
 def options(program: str) -> str:
     version = subprocess.run([program, "--version"], capture_output=True, text=True, check=False).stdout
     tool = [digest(str(path)) for path in sorted(HERE.iterdir()) if path.is_file()]
-    return repr([version, tool, bool(os.environ.get("LINT_QUICK"))])
+    return repr([version, tool, VERSIONS, bool(os.environ.get("LINT_QUICK"))])
 
 
 class Entry:
