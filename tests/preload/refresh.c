@@ -27,7 +27,7 @@ static struct display {
         double at;      /* of its refresh, on the monotonic clock */
         int64_t number; /* in its stamp; -1: none */
     } frames[LOG_SIZE];
-} * display;
+} *display;
 
 /* The start of Xlib's XImage. */
 struct image {

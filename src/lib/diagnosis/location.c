@@ -44,7 +44,7 @@ const char *yk_subnet_text(char out[YK_LOCATION_MAX], struct yk_host_address add
     bool is_known = address.ip[0] != 0;
 
     for (unsigned bit = address.prefix; bit < 32; bit++) {
-        address.ip[bit / 8] &= (uint8_t) ~(0x80u >> bit % 8);
+        address.ip[bit / 8] &= (uint8_t)~(0x80u >> bit % 8);
     }
     out[0] = '\0';
     return is_known ? yk_host_address_format(out, address) : out;

@@ -41,7 +41,7 @@
 #define YK_FRAME_RATE_DEFAULT 30
 #define YK_FRAME_RATE_MAX 60
 #define YK_CACHE_MB_DEFAULT 4000
-#define YK_NTSC_RATE(whole) ((whole)*1000.0 / 1001)
+#define YK_NTSC_RATE(whole) ((whole) * 1000.0 / 1001)
 
 struct yk_encoder_settings {
     const struct yk_source_kind *kind;

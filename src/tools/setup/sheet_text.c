@@ -9,10 +9,7 @@
 
 #define SAVE_AS_CSV \
     "open the file in a spreadsheet program and save it as CSV in UTF-8 (in Excel: \"CSV UTF-8\")"
-#define BYTES(literal)                                  \
-    {                                                   \
-        (const uint8_t *)(literal), sizeof(literal) - 1 \
-    }
+#define BYTES(literal) {(const uint8_t *)(literal), sizeof(literal) - 1}
 #define END_OF_FILE_MARK '\x1a' /* of DOS programs */
 
 struct signature {

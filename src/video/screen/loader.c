@@ -14,10 +14,7 @@
 
 /* libmpv only reads them, but its types lack const. */
 #define GIVEN(text) ((char *)(uintptr_t)(text))
-#define TEXT_NODE(text)                                      \
-    {                                                        \
-        .u.string = GIVEN(text), .format = MPV_FORMAT_STRING \
-    }
+#define TEXT_NODE(text) {.u.string = GIVEN(text), .format = MPV_FORMAT_STRING}
 
 static const char *yes_or_no(bool is_true)
 {

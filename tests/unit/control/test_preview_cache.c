@@ -6,7 +6,7 @@
 #include "lib/suite.h"
 
 #define START (1000 * YK_SECOND)
-#define AT(seconds) (START + (seconds)*YK_SECOND)
+#define AT(seconds) (START + (seconds) * YK_SECOND)
 
 static struct yk_preview_cache cache = {.interval = 10 * YK_SECOND};
 

@@ -6,7 +6,7 @@
 #include "unit/files.h"
 #include "unit/power_rig.h"
 
-#define SECONDS(n) ((n)*YK_SECOND)
+#define SECONDS(n) ((n) * YK_SECOND)
 #define DAYS_S 400000
 
 static struct power_rig rig;

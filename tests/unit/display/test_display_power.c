@@ -3,7 +3,7 @@
 #include "lib/suite.h"
 #include "unit/power_rig.h"
 
-#define SECONDS(n) ((n)*YK_SECOND)
+#define SECONDS(n) ((n) * YK_SECOND)
 #define OPEN(...) power_rig_open(&rig, (struct power_model){__VA_ARGS__}, true, 1)
 #define EXPECT(state, fault)                                     \
     do {                                                         \

@@ -3,10 +3,7 @@
 #include "media/encoder_config.h"
 
 #define COUNT(list) (sizeof(list) / sizeof *(list))
-#define DOCUMENT(text, kind)                       \
-    {                                              \
-        text, sizeof(text) - 1, YK_DOCUMENT_##kind \
-    }
+#define DOCUMENT(text, kind) {text, sizeof(text) - 1, YK_DOCUMENT_##kind}
 #define FRAME "\xff\xd8\xff\xe0\0\0\xff\xd9"
 #define HEX "00112233445566778899aabbccddeeff"
 

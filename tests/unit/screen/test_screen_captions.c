@@ -1,16 +1,13 @@
 #include "lib/suite.h"
 #include "screen/captions.h"
 
-#define SUBTITLES(number, entry)                                                           \
-    {                                                                                      \
-        .pid = (number), .codec = YK_CODEC_SUBTITLES, .setup = "\x59\x08" entry "\0\1\0\1" \
-    }
-#define TELETEXT                                \
-    {                                           \
-        .pid = 30, .codec = YK_CODEC_SUBTITLES, \
-        .setup = "\x56\x05"                     \
-                 "deu\x10\x88"                  \
-    }
+#define SUBTITLES(number, entry) \
+    {.pid = (number), .codec = YK_CODEC_SUBTITLES, .setup = "\x59\x08" entry "\0\1\0\1"}
+#define TELETEXT                  \
+    {.pid = 30,                   \
+     .codec = YK_CODEC_SUBTITLES, \
+     .setup = "\x56\x05"          \
+              "deu\x10\x88"}
 
 static const struct yk_track broadcast[YK_SLOT_END] = {
     [YK_SLOT_AUDIO] = {.pid = 20, .language = "fra"},

@@ -101,7 +101,7 @@ END_TEST
 
 START_TEST(a_pmt_is_found_after_other_sections_and_across_packets)
 {
-    for (size_t private = 12; private < 150; private ++) {
+    for (size_t private = 12; private < 150; private++) {
         uint8_t sections[1024] = {0xc0, 0, 0, 0, 1, 0xc1}, descriptor[250] = {0xf0, 248};
         size_t size = private;
 

@@ -4,10 +4,7 @@
 #define ROWS_MAX 8
 #define FIRST_TRANSMITTER 100
 #define FIRST_DEAD 200
-#define AT(last)             \
-    {                        \
-        {10, 0, 5, last}, 80 \
-    }
+#define AT(last) {{10, 0, 5, last}, 80}
 
 #define MAC(last)                  \
     {                              \

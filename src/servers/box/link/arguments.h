@@ -31,10 +31,8 @@ struct yk_box_argument {
 };
 
 /* Example: YK_BOX_ARGUMENT(struct settings, seconds, INTEGER, OPTIONAL, 1, 3600) */
-#define YK_BOX_ARGUMENT(owner, field, type, presence, min, max)                    \
-    {                                                                              \
-#field, offsetof(owner, field), YK_BOX_##type, YK_BOX_##presence, min, max \
-    }
+#define YK_BOX_ARGUMENT(owner, field, type, presence, min, max) \
+    {#field, offsetof(owner, field), YK_BOX_##type, YK_BOX_##presence, min, max}
 
 /* Fails `reply` as invalid if a member is unknown, missing, of another type or out of range. The
  * error never repeats a text. A NULL `object` counts as empty. */

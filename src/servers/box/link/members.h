@@ -15,10 +15,8 @@ struct yk_box_member {
     uint64_t required;                  /* bits of the kinds of object that must have it */
 };
 
-#define YK_BOX_MEMBER(type, name, field, is_valid, required)                         \
-    {                                                                                \
-        name, offsetof(type, field), sizeof((type *)NULL)->field, is_valid, required \
-    }
+#define YK_BOX_MEMBER(type, name, field, is_valid, required) \
+    {name, offsetof(type, field), sizeof((type *)NULL)->field, is_valid, required}
 
 /* True if the text is not empty and has no control characters. */
 bool yk_box_is_one_line(const char *text);

@@ -6,14 +6,8 @@
 
 #include "encoder/capture/v4l2_mode.h"
 
-#define RAW(fourcc, pixels)                                              \
-    {                                                                    \
-        V4L2_PIX_FMT_##fourcc, AV_CODEC_ID_RAWVIDEO, AV_PIX_FMT_##pixels \
-    }
-#define COMPRESSED(fourcc, codec)                                   \
-    {                                                               \
-        V4L2_PIX_FMT_##fourcc, AV_CODEC_ID_##codec, AV_PIX_FMT_NONE \
-    }
+#define RAW(fourcc, pixels) {V4L2_PIX_FMT_##fourcc, AV_CODEC_ID_RAWVIDEO, AV_PIX_FMT_##pixels}
+#define COMPRESSED(fourcc, codec) {V4L2_PIX_FMT_##fourcc, AV_CODEC_ID_##codec, AV_PIX_FMT_NONE}
 
 /* In order of preference. USB 2 carries HD at the full frame rate only as JPEG. */
 static const struct yk_v4l2_encoding encodings[] = {

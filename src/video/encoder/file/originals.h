@@ -10,7 +10,7 @@ struct yk_originals {
     struct yk_original {
         struct yk_copy_key key;
         char name[NAME_MAX + 1];
-    } * items; /* as of the last listing */
+    } *items; /* as of the last listing */
     size_t count;
 };
 

@@ -12,10 +12,7 @@
 #define TS_SCRAMBLED 0x80 /* in the fourth byte */
 #define SCRAMBLED_PACKETS_MIN 8
 
-#define UNSUPPORTED(format, remedy)               \
-    {                                             \
-        "unsupported format (" format ")", remedy \
-    }
+#define UNSUPPORTED(format, remedy) {"unsupported format (" format ")", remedy}
 #define ARCHIVE UNSUPPORTED("archive", "unpack it")
 #define DOCUMENT(name) UNSUPPORTED(name, "save it as PDF or MP4")
 

@@ -9,8 +9,8 @@
 
 /* A track is replaced when another one has delivered this many packets in a row, as after a change
  * of PIDs. */
-static const int other_packets_max[YK_TRACK_COUNT] = {
-    [YK_TRACK_VIDEO] = 15, [YK_TRACK_AUDIO] = 100};
+static const int other_packets_max[YK_TRACK_COUNT] = {[YK_TRACK_VIDEO] = 15,
+                                                      [YK_TRACK_AUDIO] = 100};
 
 static const char *tag(const AVDictionary *metadata, const char *name)
 {

@@ -67,12 +67,13 @@ static void end_run(const char *routes)
         end_run(routes);                         \
     } while (0)
 
-#define EXPECT(output, expected, ...)                                                              \
-    do {                                                                                           \
-        struct yk_switcher_report report = yk_switcher_report_of(&switcher, &outputs[(output)-1]); \
-        ck_assert_msg(report.status == (expected) &&                                               \
-                          yk_faults_equal(report.faults, YK_FAULTS(__VA_ARGS__)),                  \
-                      "status %d: %s", report.status, report.detail);                              \
+#define EXPECT(output, expected, ...)                                             \
+    do {                                                                          \
+        struct yk_switcher_report report =                                        \
+            yk_switcher_report_of(&switcher, &outputs[(output) - 1]);             \
+        ck_assert_msg(report.status == (expected) &&                              \
+                          yk_faults_equal(report.faults, YK_FAULTS(__VA_ARGS__)), \
+                      "status %d: %s", report.status, report.detail);             \
     } while (0)
 
 static yk_time time_to_run(void)

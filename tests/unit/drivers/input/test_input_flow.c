@@ -440,8 +440,8 @@ START_TEST(malformed_messages_are_refused)
                                                              {YK_INPUT_CLAIM, [49] = 1},
                                                              {YK_INPUT_WAIT, [9] = 1},
                                                              {YK_INPUT_REPORT, [10] = 1}};
-    static const uint8_t report[YK_INPUT_MESSAGE_SIZE] = {
-        3, 1, [9] = 2, [13] = 64, [44] = 255, 254};
+    static const uint8_t report[YK_INPUT_MESSAGE_SIZE] = {3,         1,          [9] = 2,
+                                                          [13] = 64, [44] = 255, 254};
     struct yk_input_message message;
 
     start();

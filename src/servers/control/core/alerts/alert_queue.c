@@ -17,8 +17,8 @@
 #define REJECTED_ATTEMPTS_MAX 3
 #define LATE_MS (5 * YK_MINUTE_MS)
 
-static const char *const tables[YK_MESSAGE_CHANNELS] = {
-    [YK_CHANNEL_WEBHOOK] = "alert_queue", [YK_CHANNEL_MAIL] = "mail_queue"};
+static const char *const tables[YK_MESSAGE_CHANNELS] = {[YK_CHANNEL_WEBHOOK] = "alert_queue",
+                                                        [YK_CHANNEL_MAIL] = "mail_queue"};
 
 /* ---- messages */
 

@@ -112,8 +112,8 @@ static bool prepare(struct yk_control *control, struct yk_box_job *job)
 static void ended(struct yk_control *control, const struct yk_box_job *job,
                   enum yk_errand_outcome outcome, const struct yk_box_reply *reply)
 {
-    static const char *const causes[] = {
-        [YK_ERRAND_SILENT] = "offline", [YK_ERRAND_REFUSED] = "failed"};
+    static const char *const causes[] = {[YK_ERRAND_SILENT] = "offline",
+                                         [YK_ERRAND_REFUSED] = "failed"};
     json_t *record = yk_record(control, YK_BOXES, job->request.box);
 
     (void)reply;

@@ -2,10 +2,7 @@
 
 #include <string.h>
 
-#define NOTE(cause, remedy)                  \
-    {                                        \
-        cause "; " remedy, sizeof(cause) - 1 \
-    }
+#define NOTE(cause, remedy) {cause "; " remedy, sizeof(cause) - 1}
 
 void yk_note_set(struct yk_control *control, const char *word, const char *text, size_t cause_size)
 {

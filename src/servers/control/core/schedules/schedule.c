@@ -14,9 +14,9 @@
 
 const char *yk_run_result_name(enum yk_run_result result)
 {
-    static const char *const names[] = {
-        [YK_RUN_RUNNING] = "running", [YK_RUN_OK] = "ok",           [YK_RUN_PARTIAL] = "partial",
-        [YK_RUN_FAILED] = "failed",   [YK_RUN_SKIPPED] = "skipped", [YK_RUN_MISSED] = "missed"};
+    static const char *const names[] = {[YK_RUN_RUNNING] = "running", [YK_RUN_OK] = "ok",
+                                        [YK_RUN_PARTIAL] = "partial", [YK_RUN_FAILED] = "failed",
+                                        [YK_RUN_SKIPPED] = "skipped", [YK_RUN_MISSED] = "missed"};
 
     return names[result];
 }
