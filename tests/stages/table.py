@@ -128,7 +128,7 @@ STAGES = [
         "format",
         "make check-format",
         "format",
-        "tools/format/* .clang-format tools/lint/*",
+        "tools/format/* .clang-format* tools/lint/*",
         scans=LINTED,
         incremental="tools/format/run --check {changed}",
     ),
