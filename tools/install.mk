@@ -161,7 +161,7 @@ ifneq ($(and $(HAS_PLATFORM),$(filter deb,$(MAKECMDGOALS))),)
 	$(Q)$(SOURCE_FILES) | COMMIT=$(COMMIT) tools/release/packages '$(DEB_DEBIAN)' '$(DEB_ARCH)' 'build/packages/debian$(DEB_DEBIAN)-$(DEB_ARCH)'
 else
 	$(Q)tools/deps deb
-	$(Q)tools/deps-compiler "$$(dpkg-architecture -q DEB_HOST_GNU_TYPE)-gcc"
+	$(Q)tools/deps-compiler "$${CC:-$$(dpkg-architecture -q DEB_HOST_GNU_TYPE)-gcc}"
 	$(Q)rm -rf $(DEB) && mkdir -p $(DEB)/yoke-$(VERSION)
 	$(Q)$(SOURCE_FILES) | tar --null -T - -c | tar -x -C $(DEB)/yoke-$(VERSION)
 	$(Q)cd $(DEB)/yoke-$(VERSION) && MAKEFLAGS= COMMIT=$(COMMIT) dpkg-buildpackage -b -us -uc
