@@ -19,7 +19,7 @@ import socket
 import subprocess
 import time
 
-from lab import PATIENCE, LabError, command, wait_for
+from lab import PATIENCE, LabError, command, wait_ended, wait_for
 
 BOOT_LIMIT_S = 240 * PATIENCE
 COMMAND_LIMIT_S = 60 * PATIENCE
@@ -57,6 +57,7 @@ class Line:
         self.owner = owner
         self.socket, self.far_end = socket.socketpair()
         self.buffer = b""
+        self.reader = None  # a thread that receives until the machine ends
 
     def send(self, text):
         try:
@@ -80,6 +81,8 @@ class Line:
         return line.decode().strip()
 
     def close(self):
+        if self.reader:
+            wait_ended(self.reader)
         self.socket.close()
 
 

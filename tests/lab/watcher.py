@@ -7,7 +7,7 @@ import time
 
 import case
 from guest import COMMAND_LIMIT_S, EVENT_PORT, Guest
-from lab import LabError, wait_for
+from lab import LabError, wait_ended, wait_for
 
 EV_REL = 2
 REL_X, REL_Y, REL_WHEEL = 0, 1, 8
@@ -40,6 +40,7 @@ class Watcher:
         self.process = guest.spawn("watch.log", f"sh -c 'exec watch_input \"{prefix}\" >{EVENT_PORT}'")
         self.thread = threading.Thread(target=self._read, daemon=True)
         self.thread.start()
+        guest.events.reader = self.thread
 
     def _read(self) -> None:
         events = self.guest.events
@@ -71,7 +72,7 @@ class Watcher:
     def stop(self) -> None:
         self.guest.run(f"kill {self.process}")
         self.guest.wait_for("the event port is free", f"echo end >{EVENT_PORT}")
-        self.thread.join()
+        wait_ended(self.thread)
 
     def clear(self) -> None:
         self.presses.clear()

@@ -25,8 +25,8 @@ import struct
 import threading
 import time
 
-import acceptor
 import lab
+from acceptor import Acceptor
 
 API = "/cgi-bin/api"
 REASONS = {200: "OK", 302: "Found", 400: "Bad Request", 401: "Unauthorized", 404: "Not Found",
@@ -186,7 +186,7 @@ class Appliance:
         self._open = set()
         self._closing = False
         self._listener = self._listen(port)
-        self.port = self._listener.getsockname()[1]
+        self.port = self._listener.port
         unique = socket.inet_aton(self.address)[1:]
         self.mac = (b"\xc2" + (0 if self.port == 80 else self.port).to_bytes(2, "big") + unique).hex(":").upper()
         host.lab.on_close(self.close)
@@ -212,19 +212,12 @@ class Appliance:
 
     def restart(self, seconds, channel):
         """Dark for so long; what was open breaks; it comes back on that channel."""
-        with self._lock:
-            listener, self._listener = self._listener, None
-            broken = list(self._open)
-        acceptor.close(listener)
-        for connection in broken:
-            self._break(connection)
+        self._go_dark()
         threading.Timer(seconds, self._come_back, [channel]).start()
 
     def give_up_address(self):
         """It accepts no connections until take_address(). Open ones go on."""
-        with self._lock:
-            listener, self._listener = self._listener, None
-        acceptor.close(listener)
+        self._listener.close()
 
     def take_address(self, address):
         with self._lock:
@@ -249,22 +242,18 @@ class Appliance:
     def close(self):
         with self._lock:
             self._closing = True
-            if self._listener is not None:
-                acceptor.close(self._listener)
-                self._listener = None
-            for connection in list(self._open):
-                self._break(connection)
+            self._go_dark()
 
     # ---- connections
 
     def _listen(self, port):
-        with self.host.entered():
-            listener = socket.socket(socket.AF_INET, socket.SOCK_STREAM)
-        listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        listener.bind((self.address, port))
-        listener.listen(64)
-        acceptor.watch(listener, self._accepted)
-        return listener
+        return Acceptor(self.host, (self.address, port), self._converse)
+
+    def _go_dark(self):
+        with self._lock:  # so that no connection is closed meanwhile
+            self._listener.close()
+            for connection in self._open:
+                self._break(connection)
 
     def _come_back(self, channel):
         with self._lock:
@@ -272,11 +261,6 @@ class Appliance:
                 self.channel = self.audio = channel
                 self.image_pull = False
                 self._listener = self._listen(self.port)
-
-    def _accepted(self, connection):
-        with self._lock:
-            self._open.add(connection)
-        threading.Thread(target=self._converse, args=[connection], daemon=True).start()
 
     @staticmethod
     def _break(connection):
@@ -287,6 +271,8 @@ class Appliance:
 
     def _converse(self, connection):
         waiting = 0
+        with self._lock:
+            self._open.add(connection)
         try:
             connection.settimeout(30)
             request = self._receive(connection)
@@ -303,13 +289,12 @@ class Appliance:
                     time.sleep(piece)
                 else:
                     connection.sendall(piece)
-        except (OSError, ValueError):
+        except ValueError:
             pass
         finally:
             self._count(-waiting)
             with self._lock:
                 self._open.discard(connection)
-            connection.close()
 
     def _count(self, more):
         with self._lock:

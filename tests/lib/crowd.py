@@ -8,6 +8,7 @@ import time
 import agent
 import peer
 import wire
+from lab import wait_ended
 
 
 class Crowd:
@@ -32,7 +33,7 @@ class Crowd:
 
     def close(self):
         self._ending = True
-        self._thread.join()
+        wait_ended(self._thread)
         self.sock.close()
         self._out.close()
 

@@ -6,14 +6,14 @@
 What a real one answers to an unknown channel is not documented. `unknown` chooses among the guesses.
 """
 
-import contextlib
-import http.server
 import json
 import sys
 import threading
 import time
 import urllib.parse
 from typing import Any
+
+from acceptor import HttpRequest, HttpServer
 
 PORT = 8080
 NO_MINOR = 65535
@@ -29,7 +29,7 @@ MESSAGES = {200: "OK.", 403: "Forbidden.", 404: "Not found.", 500: "Request conf
 Json = dict[str, Any]
 
 
-class Request(http.server.BaseHTTPRequestHandler):
+class Request(HttpRequest):
     server: "DirecTV"
 
     def do_GET(self) -> None:
@@ -37,22 +37,17 @@ class Request(http.server.BaseHTTPRequestHandler):
         code, members = self.server.answer(url.path, dict(urllib.parse.parse_qsl(url.query)))
         status = {"code": code, "commandResult": int(code != 200), "msg": MESSAGES[code], "query": self.path}
         body = json.dumps({**members, "status": status}, indent=2, ensure_ascii=False).encode(self.server.encoding)
-        with contextlib.suppress(OSError):
-            self.send_response(code)
-            self.send_header("Content-Type", "application/json")
-            self.send_header("Content-Length", str(len(body)))
-            self.end_headers()
-            self.wfile.write(body)
-
-    def log_message(self, *_: object, **__: object) -> None:
-        pass
+        self.send_response(code)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Length", str(len(body)))
+        self.end_headers()
+        self.wfile.write(body)
 
 
-class DirecTV(http.server.HTTPServer):
+class DirecTV(HttpServer):
     """`host` is one of a lab; without it, the caller's network is used. Set `channel` to use the remote control."""
 
     def __init__(self, host: Any = None, address: str = "127.0.0.1", port: int = PORT) -> None:
-        self.address, self.port = address, port
         self.channels = dict(CHANNELS)
         self.channel = "202"
         self.receiver_id = "0288 7745 5858"
@@ -65,18 +60,7 @@ class DirecTV(http.server.HTTPServer):
         self.tunes: list[str] = []  # that have changed or kept the channel
         self.keys: list[str] = []
         self.reads = 0
-        with host.entered() if host else contextlib.nullcontext():
-            super().__init__((address, port), Request)
-        threading.Thread(target=self.serve_forever, args=[0.05], daemon=True).start()
-        if host:
-            host.lab.on_close(self.close)
-
-    def server_bind(self) -> None:
-        super(http.server.HTTPServer, self).server_bind()  # without a name lookup
-
-    def close(self) -> None:
-        self.shutdown()
-        self.server_close()
+        super().__init__(host, (address, port), Request, in_turn=True)
 
     def config(self, **more: object) -> Json:
         """The member "tuner" of a source."""

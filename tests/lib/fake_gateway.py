@@ -1,10 +1,10 @@
 """A stand-in for yoke-gateway on its socket, for one browser screen."""
 
-import contextlib
 import json
 import select
 import socket
-import threading
+
+from acceptor import Acceptor
 
 
 class FakeGateway:
@@ -13,19 +13,14 @@ class FakeGateway:
     def __init__(self, host):
         self.orders, self.facts, self.viewer = [], {}, {"viewer": "absent"}
         self.on_play = lambda group: None
-        self._listener = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        self._listener.bind(str(host.root / "run/yoke-gateway.sock"))
-        self._listener.listen()
-        threading.Thread(target=self._accept, daemon=True).start()
+        Acceptor(host, host.root / "run/yoke-gateway.sock", self._converse, kind=socket.SOCK_SEQPACKET, in_turn=True)
 
     def last(self, *names):
         return next((order for order in reversed(self.orders) if order["order"] in names), {})
 
-    def _accept(self):
-        while True:
-            with self._listener.accept()[0] as agent, contextlib.suppress(ConnectionError):
-                while not select.select([agent], [], [], 0.02)[0] or self._read(agent):
-                    self._report(agent)
+    def _converse(self, agent):
+        while not select.select([agent], [], [], 0.02)[0] or self._read(agent):
+            self._report(agent)
 
     def _read(self, agent):
         message, descriptors, _, _ = socket.recv_fds(agent, 4096, 1)

@@ -7,6 +7,8 @@ import socket
 import struct
 import threading
 
+from lab import wait_ended
+
 OK, BUSY, NO_SIGNAL = 0, 1, 2
 STREAM, PULL = 1, 2
 Request = collections.namedtuple("Request", "id kind address port sender program interface")
@@ -52,7 +54,7 @@ class FakePreviews:
         """The socket's file stays, as after a crash."""
         if self._thread:
             self._ending = True
-            self._thread.join()
+            wait_ended(self._thread)
             self._thread = None
 
     def asked(self, address):

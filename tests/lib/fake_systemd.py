@@ -13,6 +13,7 @@ import threading
 from collections.abc import Callable, Iterator
 
 import agent
+from acceptor import Acceptor
 from box import Box
 from lab import Process, wait_for
 
@@ -79,11 +80,7 @@ class FakeSystemd:
             (root / "run/systemd/system" / unit).touch()
         (root / "run/bin/systemctl").write_text(CLIENT)
         (root / "run/bin/systemctl").chmod(0o755)
-        self._listener = socket.socket(socket.AF_UNIX)
-        self._listener.bind(str(root / SOCKET))
-        self._listener.listen()
-        box.host.lab.on_close(lambda: self._listener.shutdown(socket.SHUT_RDWR))
-        threading.Thread(target=self._serve, daemon=True).start()
+        Acceptor(box.host, root / SOCKET, self._converse, in_turn=True)
 
     def unit(self, name: str = FOLDER_UNIT) -> Unit:
         if name not in self.units:
@@ -105,17 +102,13 @@ class FakeSystemd:
         finally:
             may_run.set()
 
-    def _serve(self) -> None:
-        with self._listener, contextlib.suppress(OSError):
-            while True:
-                with self._listener.accept()[0] as client:
-                    line = client.recv(4096).decode()
-                    if not line:  # the caller was killed before it could send
-                        continue
-                    self.commands.append(line)
-                    error = self.before_command(line) or self._run(*line.split())
-                    with contextlib.suppress(OSError):  # the test may have killed the caller
-                        client.sendall(error.encode())
+    def _converse(self, client: socket.socket) -> None:
+        line = client.recv(4096).decode()
+        if not line:  # the caller was killed before it could send
+            return
+        self.commands.append(line)
+        error = self.before_command(line) or self._run(*line.split())
+        client.sendall(error.encode())
 
     def _run(self, verb: str, *words: str) -> str:
         if verb == "daemon-reload":

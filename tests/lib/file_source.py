@@ -10,7 +10,7 @@ import subprocess
 import threading
 
 import case
-from lab import BUILD, wait_for
+from lab import BUILD, wait_ended, wait_for
 
 WIDTH, HEIGHT, RATE = 192, 108, 10
 VIDEO_START = b"\x41\x00"  # a TS packet that begins a frame
@@ -114,7 +114,7 @@ class FileSource:
         status = self.process.poll()
         self.process.kill()
         self.process.wait()
-        self.thread.join()
+        wait_ended(self.thread)
         self.tap.close()
         self.link.close()
         case.equal(status, None, "exit status of the encoder")

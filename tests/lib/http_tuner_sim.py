@@ -8,13 +8,14 @@ Each channel has its own colour, pitch and codec. ffmpeg makes them at the start
 
 import contextlib
 import functools
-import http.server
 import itertools
 import subprocess
 import sys
 import threading
 import time
 from typing import Any, NamedTuple
+
+from acceptor import HttpRequest, HttpServer
 
 PORT = 5004
 RATE = 25
@@ -74,7 +75,7 @@ def frames_of(channel: Channel) -> list[bytes]:
     return [stream[start:end] for start, end in itertools.pairwise([0, *starts[1:], len(stream)])]
 
 
-class Request(http.server.BaseHTTPRequestHandler):
+class Request(HttpRequest):
     server: "HttpTuner"
 
     def do_GET(self) -> None:
@@ -108,14 +109,9 @@ class Request(http.server.BaseHTTPRequestHandler):
         self.send_header("Content-Length", "0")
         self.end_headers()
 
-    def log_message(self, *_: object, **__: object) -> None:
-        pass
 
-
-class HttpTuner(http.server.ThreadingHTTPServer):
+class HttpTuner(HttpServer):
     """`host` is one of a lab; without it, the caller's network is used."""
-
-    block_on_close = False
 
     def __init__(self, host: Any = None, address: str = "127.0.0.1", port: int = PORT) -> None:
         self.url = f"http://{address}:{port}/auto/v{{channel}}"
@@ -125,18 +121,7 @@ class HttpTuner(http.server.ThreadingHTTPServer):
         self.lock = threading.Lock()
         for channel in CHANNELS.values():
             frames_of(channel)
-        with host.entered() if host else contextlib.nullcontext():
-            super().__init__((address, port), Request)
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-        if host:
-            host.lab.on_close(self.close)
-
-    def server_bind(self) -> None:
-        super(http.server.HTTPServer, self).server_bind()  # without a name lookup
-
-    def close(self) -> None:
-        self.shutdown()
-        self.server_close()
+        super().__init__(host, (address, port), Request)
 
 
 if __name__ == "__main__":

@@ -22,6 +22,7 @@ import itertools
 import os
 import pathlib
 import re
+import resource
 import shutil
 import signal
 import socket
@@ -164,6 +165,23 @@ def wait_for(what, check, timeout=DEADLINE_S, explain=None):
             raise LabError(f"not within {timeout:.0f} s: {what}{more}")
         time.sleep(pause)
         pause = min(pause * 1.5, 0.05)
+
+
+def wait_ended(thread):
+    """Joins it with a deadline. Only then may the descriptors that it uses be closed."""
+    thread.join(TOOL_LIMIT_S)
+    if thread.is_alive():
+        raise LabError(f"{thread.name}: still running after {TOOL_LIMIT_S} s")
+
+
+def abort(pid):
+    """Ends a late child, also a stopped one. Python's faulthandler first prints the stack of each thread."""
+    resource.prlimit(pid, resource.RLIMIT_CORE, (0, 0))
+    os.kill(pid, signal.SIGABRT)
+    os.kill(pid, signal.SIGCONT)
+    with contextlib.suppress(LabError):
+        wait_for("the stacks", lambda: os.waitid(os.P_PID, pid, os.WEXITED | os.WNOHANG | os.WNOWAIT), 10 * PATIENCE)
+    os.kill(pid, signal.SIGKILL)
 
 
 def wait_for_count(what, count, target):
@@ -429,10 +447,10 @@ class Host:
 
     def close(self):
         # The kernel would take the cable away some time after the host, and the next lab needs its name.
-        subprocess.run(["ip", "link", "del", self.leg], capture_output=True, check=False)
+        subprocess.run(["ip", "link", "del", self.leg], capture_output=True, check=False, timeout=TOOL_LIMIT_S)
         self.keeper.stdin.close()
         self.keeper.stdout.close()
-        self.keeper.wait()
+        self.keeper.wait(DEADLINE_S)
 
 
 class Workspace:

@@ -1,12 +1,12 @@
 """An imitated HDMI matrix for the example program `line`. It accepts one connection at a time."""
 
-import contextlib
 import re
 import select
 import socket
 import threading
 from typing import Any
 
+from acceptor import Acceptor
 from lab import Host
 from manual import ROOT
 from node_folder import Folder
@@ -29,11 +29,7 @@ class Matrix:
         self.runs: list[int] = []  # the number of switches of each connection that has read the routes
         self.overlaps = 0  # connections that were closed because another was open
         self._busy = threading.Lock()
-        with host.entered():
-            self._listener = socket.create_server((address, port))
-        self.command = [str(EXAMPLES / "line"), address, str(self._listener.getsockname()[1])]
-        host.lab.on_close(lambda: self._listener.shutdown(socket.SHUT_RDWR))
-        threading.Thread(target=self._accept, daemon=True).start()
+        self.command = [str(EXAMPLES / "line"), address, str(Acceptor(host, (address, port), self._converse).port)]
 
     def add_screen(self, folder: Folder, output: int, shows: str | None = None, **driver: Any) -> None:
         folder.add_screen(
@@ -46,13 +42,8 @@ class Matrix:
     def add_source(folder: Folder, number: int) -> None:
         folder.add_source(f"sat-{number}", driver={"type": "command"}, media={"system": "bar", "input": str(number)})
 
-    def _accept(self) -> None:
-        with self._listener, contextlib.suppress(OSError):
-            while True:
-                threading.Thread(target=self._converse, args=(self._listener.accept()[0],), daemon=True).start()
-
     def _converse(self, link: socket.socket) -> None:
-        with link, link.makefile() as lines, contextlib.suppress(OSError):
+        with link.makefile() as lines:
             if not self._busy.acquire(blocking=False):
                 self.overlaps += 1
                 return

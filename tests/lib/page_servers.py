@@ -1,16 +1,13 @@
 """Web pages for tests: servers, and yoke-web without systemd."""
 
 import contextlib
-import http.server
 import pathlib
 import shutil
 import socket
-import ssl
-import threading
 from collections.abc import Callable
-from typing import Any
 
 import case
+from acceptor import Acceptor, HttpRequest, HttpServer
 from lab import BUILD, ROOT, Host, Process
 
 USER = 65533
@@ -56,42 +53,24 @@ class WebService:
         self.host = host
         self.program = shutil.copy(BUILD / "yoke-web", host.root / "run")
         self.processes: list[Process] = []
-        self.listener = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        self.listener.bind(str(host.root / SOCKET))
+        Acceptor(host, host.root / SOCKET, self.serve, kind=socket.SOCK_SEQPACKET, in_turn=True)
         (host.root / SOCKET).chmod(0o666)
-        self.listener.listen()
-        threading.Thread(target=self.serve, daemon=True).start()
 
-    def serve(self) -> None:
-        while True:
-            with self.listener.accept()[0] as connection:
-                self.processes.append(
-                    self.host.spawn(
-                        "yoke-web",
-                        [
-                            "setpriv",
-                            f"--reuid={USER}",
-                            f"--regid={USER}",
-                            "--clear-groups",
-                            "--no-new-privs",
-                            "--pdeathsig",
-                            "KILL",
-                            "/run/yoke-web",
-                        ],
-                        stdin=connection,
-                    )
-                )
+    def serve(self, connection: socket.socket) -> None:
+        as_user = ["setpriv", f"--reuid={USER}", f"--regid={USER}", "--clear-groups", "--no-new-privs"]
+        self.processes.append(
+            self.host.spawn("yoke-web", [*as_user, "--pdeathsig", "KILL", "/run/yoke-web"], stdin=connection)
+        )
 
 
-class Request(http.server.BaseHTTPRequestHandler):
+class Request(HttpRequest):
     server: "Site"
 
     def do_GET(self) -> None:
         path = self.path.split("?")[0]
         self.server.requests.append((path, self.headers["Authorization"]))
         answer = self.server.routes.get(path, lambda request: request.send("", 404))
-        with contextlib.suppress(ConnectionError):
-            answer(self) if callable(answer) else self.send(answer)
+        answer(self) if callable(answer) else self.send(answer)
 
     def do_POST(self) -> None:
         self.rfile.read(int(self.headers["Content-Length"]))
@@ -104,14 +83,9 @@ class Request(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(body.encode())
 
-    def log_message(self, *_: Any) -> None:
-        pass
 
-
-class Site(http.server.ThreadingHTTPServer):
+class Site(HttpServer):
     """`routes` maps a path to its HTML, or to a function of the Request."""
-
-    request_queue_size = 64
 
     def __init__(
         self,
@@ -121,32 +95,13 @@ class Site(http.server.ThreadingHTTPServer):
         address: str | None = None,
         certificate: pathlib.Path | None = None,
     ) -> None:
-        with host.entered():
-            super().__init__((address or host.address, port), Request)
-        self.routes, self.certificate = routes, certificate
+        self.routes = routes
         self.requests: list[tuple[str, str | None]] = []
         self.url = f"{'https' if certificate else 'http'}://{address or host.address}:{port}"
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    def server_bind(self) -> None:
-        self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        self.socket.bind(self.server_address)  # the base class would look its name up
-
-    def finish_request(self, request: Any, client_address: Any) -> None:
-        if self.certificate is None:
-            super().finish_request(request, client_address)
-            return
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        context.load_cert_chain(self.certificate, self.certificate.with_suffix(".key"))
-        with contextlib.suppress(OSError), context.wrap_socket(request, server_side=True) as secure:
-            super().finish_request(secure, client_address)
+        super().__init__(host, (address or host.address, port), Request, certificate=certificate)
 
     def count(self, path: str) -> int:
         return sum(requested == path for requested, _ in self.requests)
-
-    def stop(self) -> None:
-        self.shutdown()
-        self.server_close()
 
 
 def painted(colour: str, more: str = "") -> str:

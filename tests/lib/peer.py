@@ -22,7 +22,7 @@ import threading
 import time
 
 import wire
-from lab import DEADLINE_S
+from lab import DEADLINE_S, wait_ended
 
 GROUP = "239.121.111.107"
 PORT = 9753
@@ -91,7 +91,7 @@ class Peer:
 
     def close(self, bye=False):
         self._ending = True
-        self._thread.join()
+        wait_ended(self._thread)
         if bye:  # only now, or an announcement could follow it
             self.send("bye", {})
         self.sock.close()

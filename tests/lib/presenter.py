@@ -16,7 +16,7 @@ import threading
 import time
 
 from file_source import ffmpeg
-from lab import wait_for
+from lab import wait_ended, wait_for
 
 H264, VP8, PCM = 1, 2, 3
 BODY_MAX = 512 * 1024
@@ -117,7 +117,7 @@ class Presenter:
         """As when the lid is closed."""
         self.is_halted.set()
         if self.thread:
-            self.thread.join()
+            wait_ended(self.thread)
 
     def stop(self):
         self.halt()

@@ -10,10 +10,10 @@ import enum
 import hashlib
 import os
 import socket
-import threading
 import time
 from collections.abc import Iterator
 
+from acceptor import Acceptor
 from lab import Host
 
 PORT = 4352
@@ -53,10 +53,7 @@ class Projector:
         self.connections = 0
         self.commands: list[str] = []  # without queries
         self.switched_at = 0.0
-        with host.entered():
-            self._server = socket.create_server((address, port))
-        threading.Thread(target=self._serve, daemon=True).start()
-        host.lab.on_close(self.close)
+        self._acceptor = Acceptor(host, (address, port), self._serve, in_turn=True)
 
     def config(self, **more: object) -> dict[str, object]:
         """The "display" member of its screen."""
@@ -66,20 +63,13 @@ class Projector:
         self.is_changing = False
 
     def close(self) -> None:
-        with contextlib.suppress(OSError):
-            self._server.shutdown(socket.SHUT_RDWR)
-        self._server.close()
+        self._acceptor.close()
 
-    def _serve(self) -> None:
-        while True:
-            try:
-                client, _ = self._server.accept()
-            except OSError:
-                return
-            self.connections += 1
-            with client, contextlib.suppress(OSError, StopIteration):
-                client.settimeout(IDLE_LIMIT_S)
-                self._converse(client)
+    def _serve(self, client: socket.socket) -> None:
+        self.connections += 1
+        client.settimeout(IDLE_LIMIT_S)
+        with contextlib.suppress(StopIteration):
+            self._converse(client)
 
     def _send(self, client: socket.socket, line: str) -> None:
         client.sendall((line + self.model.ending).encode())

@@ -8,6 +8,7 @@ The last line is the sum: N passed, N failed, N skipped.
 
 import argparse
 import contextlib
+import faulthandler
 import gc
 import importlib
 import os
@@ -90,6 +91,7 @@ class Child:
             output = os.open(f"/proc/self/fd/{self.output.fileno()}", os.O_WRONLY | os.O_APPEND)
             os.dup2(output, 1)
             os.dup2(output, 2)
+            faulthandler.enable()  # for lab.abort
             tempfile.tempdir = os.environ["TMPDIR"] = self.folder.name
             lab.enter_forked()
             status = run_one(test)
@@ -135,7 +137,7 @@ def wait_for_one(running):
             return running.pop(pid).finish(os.waitstatus_to_exitcode(ending), usage.ru_utime + usage.ru_stime)
         if pid == 0:
             for child in filter(Child.is_late, running.values()):
-                os.kill(child.pid, signal.SIGKILL)  # its hosts and programs end with it
+                lab.abort(child.pid)  # its hosts and programs end with it
             time.sleep(POLL_S)
 
 

@@ -16,7 +16,7 @@ import threading
 import time
 
 import case
-from lab import BUILD, DEADLINE_S, TOOL_LIMIT_S, command, wait_for
+from lab import BUILD, DEADLINE_S, TOOL_LIMIT_S, command, wait_ended, wait_for
 
 WIDTH, HEIGHT, RATE = 320, 180, 25
 KEY_INTERVAL_S = 0.48
@@ -301,7 +301,8 @@ class Screen:
         path = self.host.root / FOLDER / f"{self.node}.sock"
         self.socket = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
         self.process.wait_until(f"{path} is served", lambda: self.socket.connect_ex(str(path)) == 0, explain=self.process.log)
-        threading.Thread(target=self.listen, args=[self.socket], daemon=True).start()
+        self.listening = threading.Thread(target=self.listen, args=[self.socket], daemon=True)
+        self.listening.start()
 
     def listen(self, connection):
         while True:
@@ -315,6 +316,7 @@ class Screen:
 
     def disconnect(self):
         self.socket.shutdown(socket.SHUT_RDWR)
+        wait_ended(self.listening)
         self.socket.close()
 
     def send(self, order, *descriptors, **members):

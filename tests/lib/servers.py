@@ -5,12 +5,12 @@ import http.server
 import pathlib
 import shlex
 import socket
-import ssl
 import subprocess
 import threading
 
 import case
-from lab import command
+from acceptor import HttpServer
+from lab import command, wait_ended
 
 PYTHON = "/usr/bin/python3"
 RATE = 25
@@ -87,10 +87,6 @@ class SrtSender:
 class Request(http.server.SimpleHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
 
-    def handle(self):
-        with contextlib.suppress(OSError):
-            super().handle()
-
     def do_GET(self):
         self.server.paths.append(self.path)
         self.directory = str(self.server.folder)
@@ -109,21 +105,33 @@ class Request(http.server.SimpleHTTPRequestHandler):
         pass
 
 
-class WebServer(http.server.ThreadingHTTPServer):
+class WebServer(HttpServer):
     """Serves the lab's folder, except for `routes`, which maps paths to functions of a Request."""
 
-    request_queue_size = 64
-
     def __init__(self, host, routes=None, certificate=None):
-        with host.entered():
-            super().__init__(("127.0.0.1", 0), Request)
-        if certificate:
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-            context.load_cert_chain(certificate, certificate.with_suffix(".key"))
-            self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
         self.folder, self.routes, self.paths = host.lab.dir, routes or {}, []
-        self.url = f"{'https' if certificate else 'http'}://localhost:{self.server_port}"
-        threading.Thread(target=self.serve_forever, daemon=True).start()
+        super().__init__(host, ("127.0.0.1", 0), Request, certificate=certificate)
+        self.url = f"{'https' if certificate else 'http'}://localhost:{self.port}"
+
+
+def forward(client, host, port, before_response=lambda: None):
+    """Continues a connection to a port on the host's loopback interface, until the client ends it."""
+
+    def copy(source, sink, before):
+        with contextlib.suppress(OSError):
+            while data := source.recv(65536):
+                before()
+                sink.sendall(data)
+
+    with host.entered():
+        server = socket.create_connection(("127.0.0.1", port))
+    responses = threading.Thread(target=copy, args=[server, client, before_response], daemon=True)
+    responses.start()
+    copy(client, server, lambda: None)
+    with contextlib.suppress(OSError):  # the server has reset it
+        server.shutdown(socket.SHUT_RDWR)
+    wait_ended(responses)
+    server.close()
 
 
 def make_certificate(path, name):

@@ -3,14 +3,12 @@
 Like many real ones, they serve one connection at a time, and ignore commands for another ID.
 """
 
-import contextlib
 import dataclasses
 import re
-import select
 import socket
-import threading
 import time
 
+from acceptor import Acceptor
 from lab import Host
 
 
@@ -43,11 +41,7 @@ class Display:
         self.input = 0
         self.dropped = 0  # connections
         self.commands: list[str] = []  # without queries
-        self._is_connected = False
-        with host.entered():
-            self._server = socket.create_server((self.address, self.port))
-        threading.Thread(target=self._serve, daemon=True).start()
-        host.lab.on_close(self.close)
+        self._acceptor = Acceptor(host, (self.address, self.port), self._converse, in_turn=True)
 
     def config(self, **more: object) -> dict[str, object]:
         """The "display" member of its screen."""
@@ -63,12 +57,10 @@ class Display:
 
     def is_idle(self) -> bool:
         """Nobody is waiting for an answer."""
-        return not select.select([self._server], [], [], 0)[0] and not self._is_connected
+        return self._acceptor.is_idle()
 
     def close(self) -> None:
-        with contextlib.suppress(OSError):
-            self._server.shutdown(socket.SHUT_RDWR)
-        self._server.close()
+        self._acceptor.close()
 
     def answer(self, command: re.Match[bytes]) -> bytes:
         raise NotImplementedError
@@ -92,17 +84,9 @@ class Display:
     def _is_deaf(self) -> bool:
         return self.is_booting or not (self.is_on or self.quirks.has_network_standby)
 
-    def _serve(self) -> None:
-        with contextlib.suppress(OSError, ValueError):
-            while select.select([self._server], [], []):
-                self._is_connected = True
-                with self._server.accept()[0] as client, contextlib.suppress(OSError):
-                    client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-                    self.dropped += self._is_deaf()
-                    self._converse(client)
-                self._is_connected = False
-
     def _converse(self, client: socket.socket) -> None:
+        client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.dropped += self._is_deaf()
         if self.quirks.busy > 0:
             self.quirks.busy -= 1
             return

@@ -8,6 +8,7 @@ import subprocess
 import threading
 import time
 
+from lab import wait_ended
 from screen import PORT, RATE, make_picture, time_stamp
 
 VIDEO, AUDIO, PMT = 0x100, 0x101, 0x1000  # FFmpeg's default PIDs
@@ -133,4 +134,4 @@ class Sender:
     def stop(self):
         self.stopped.set()
         if self.thread:
-            self.thread.join()
+            wait_ended(self.thread)

@@ -1,33 +1,24 @@
 """A webhook, by default on a host's loopback interface, which collects the control server's alerts and heartbeats."""
 
-import contextlib
-import http.server
 import json
 import pathlib
 import queue
-import ssl
 import threading
 from typing import Any
 
+from acceptor import HttpRequest, HttpServer
 from lab import DEADLINE_S, Host
 
 SECRET = "s3cr3t-t0ken"  # noqa: S105
 DIRECT = {"no_proxy": "*"}
 
 
-class Webhook(http.server.ThreadingHTTPServer):
+class Webhook(HttpServer):
     """Responds with `status` and `reason`; while `status` is None, not at all."""
 
     def __init__(
         self, host: Host, certificate: pathlib.Path | None = None, port: int = 0, address: str = "127.0.0.1"
     ) -> None:
-        with host.entered():
-            super().__init__((address, port), Request)
-        if certificate:
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-            context.load_cert_chain(certificate, certificate.with_suffix(".key"))
-            self.socket = context.wrap_socket(self.socket, server_side=True)
-        self.url = f"{'https' if certificate else 'http'}://{address}:{self.server_port}/hooks/{SECRET}"
         self.status: int | None = 200
         self.reason = b""
         self.requests: list[tuple[str, Any, bytes]] = []  # path, headers and body
@@ -35,13 +26,14 @@ class Webhook(http.server.ThreadingHTTPServer):
         self.messages: queue.Queue[dict[str, Any]] = queue.Queue()
         self.closing = threading.Event()
         host.lab.on_close(self.closing.set)
-        threading.Thread(target=self.serve_forever, daemon=True).start()
+        super().__init__(host, (address, port), Request, certificate=certificate)
+        self.url = f"{'https' if certificate else 'http'}://{address}:{self.port}/hooks/{SECRET}"
 
     def next(self) -> dict[str, Any]:
         return self.messages.get(timeout=2 * DEADLINE_S)
 
 
-class Request(http.server.BaseHTTPRequestHandler):
+class Request(HttpRequest):
     server: Webhook
 
     def do_GET(self) -> None:
@@ -63,8 +55,4 @@ class Request(http.server.BaseHTTPRequestHandler):
             self.send_response(status)
             self.send_header("Location", self.server.url)
             self.end_headers()
-            with contextlib.suppress(ConnectionError):  # the server reads only the start
-                self.wfile.write(self.server.reason)
-
-    def log_message(self, *_: object) -> None:
-        pass
+            self.wfile.write(self.server.reason)

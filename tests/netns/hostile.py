@@ -15,7 +15,7 @@ import peer
 import snoop
 import wire
 from case import equal, exits, true
-from lab import wait_for
+from lab import wait_ended, wait_for
 
 COUNTERS = ("malformed", "version", "auth", "stale", "oversize")
 
@@ -186,7 +186,7 @@ def sent_again(rogue, raw):
         yield
     finally:
         ended.set()
-        sender.join()
+        wait_ended(sender)
 
 
 def test_old_announcements_sent_again_do_not_hide_what_holds_now(lab):

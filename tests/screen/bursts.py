@@ -1,16 +1,16 @@
 """A camera that delivers in bursts is sent evenly, and a steady one without delay."""
 
-import contextlib
 import itertools
 import socket
 import threading
 import time
 
 import case
+from acceptor import Acceptor
 from encoding import need_encoder
 from lab import wait_for
 from relay import Relay, steps
-from servers import H264, RATE, VIDEO, WebServer, ffmpeg, rtp_video, start_rtsp
+from servers import H264, RATE, VIDEO, WebServer, ffmpeg, forward, rtp_video, start_rtsp
 
 G711 = "audiotestsrc samplesperbuffer=160 ! audio/x-raw,rate=8000 ! alawenc ! rtppcmapay name=pay1"
 PERIOD_S, STALL_S = 2, 0.6
@@ -21,35 +21,14 @@ def wait_for_the_link():
     time.sleep(max(0, STALL_S - time.monotonic() % PERIOD_S))
 
 
-def in_background(function, *arguments):
-    def run():
-        with contextlib.suppress(OSError):
-            function(*arguments)
-
-    threading.Thread(target=run, daemon=True).start()
-
-
 def start_bad_link(host, port):
     """Returns a TCP port of the host that leads to `port`, and whose responses stall regularly."""
 
-    def forward(source, sink, wait):
-        while data := source.recv(65536):
-            wait()
-            sink.sendall(data)
+    def serve(client):
+        client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        forward(client, host, port, wait_for_the_link)
 
-    def serve():
-        while True:
-            client = listener.accept()[0]
-            client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            with host.entered():
-                server = socket.create_connection(("127.0.0.1", port))
-            in_background(forward, client, server, lambda: None)
-            in_background(forward, server, client, wait_for_the_link)
-
-    with host.entered():
-        listener = socket.create_server(("127.0.0.1", 0))
-    in_background(serve)
-    return listener.getsockname()[1]
+    return Acceptor(host, ("127.0.0.1", 0), serve).port
 
 
 def mjpeg(lab, sent):
@@ -93,7 +72,7 @@ def test_bursts_over_rtsp_are_evened_out_with_and_without_audio(lab):
 
 
 def test_bursts_over_srt_are_evened_out(lab):
-    def forward():
+    def stall():
         while True:
             datagram = link.recv(2048)
             wait_for_the_link()
@@ -106,7 +85,7 @@ def test_bursts_over_srt_are_evened_out(lab):
     with host.entered():
         link = socket.socket(type=socket.SOCK_DGRAM)
     link.bind(("127.0.0.1", 7000))
-    in_background(forward)
+    threading.Thread(target=stall, daemon=True).start()
     relay = Relay(host, "srt://:9000?mode=listener")
     host.spawn("srt", ["srt-live-transmit", "-q", "udp://127.0.0.1:7001", "srt://127.0.0.1:9000"])
     host.spawn(
@@ -136,7 +115,7 @@ def test_mjpeg_is_evened_out_only_behind_a_bad_link(lab):
     host, sent = lab.host("enc"), []
     web = WebServer(host, {"/steady": mjpeg(lab, sent), "/bursts": mjpeg(lab, [])})
     steady = Relay(host, f"{web.url}/steady", size="160x90")
-    expect_even(Relay(host, f"http://127.0.0.1:{start_bad_link(host, web.server_port)}/bursts", size="160x90"))
+    expect_even(Relay(host, f"http://127.0.0.1:{start_bad_link(host, web.port)}/bursts", size="160x90"))
     steady.wait_frames(WINDOW)
     delays = [frame.at - at for frame, at in zip(steady.video, sent, strict=False)]
     case.within(

@@ -2,10 +2,9 @@
 
 import functools
 import http.server
-import ssl
-import threading
 
 from case import equal, exits, true
+from acceptor import HttpServer
 from lab import command, wait_for
 from screen import make_picture
 
@@ -32,15 +31,8 @@ def serve_hls(lab, box):
             certificate,
         ]
     )
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(certificate, key)
-    with host.entered():
-        server = http.server.ThreadingHTTPServer(
-            (host.address, 443), functools.partial(http.server.SimpleHTTPRequestHandler, directory=lab.dir)
-        )
-    server.socket = context.wrap_socket(server.socket, server_side=True)
-    threading.Thread(target=server.serve_forever, daemon=True).start()
-    lab.on_close(server.shutdown)
+    files = functools.partial(http.server.SimpleHTTPRequestHandler, directory=lab.dir)
+    HttpServer(host, (host.address, 443), files, certificate=certificate)
     box.run(
         f"echo {host.address} cdn.test >>/etc/hosts && mkdir -p /etc/ssl/certs && "
         "cat >>/etc/ssl/certs/ca-certificates.crt",

@@ -1,23 +1,21 @@
 """Addresses that people paste: RTSP over TLS, RTMP, snapshots, playlists, and what is not supported."""
 
 import base64
-import contextlib
 import hashlib
 import re
-import socket
-import socketserver
 import ssl
 import threading
 import time
 
 import case
+from acceptor import Acceptor
 from encoding import MEDIA, need_encoder
 from lab import ROOT, wait_for
 from media_http import expect_faults, start
 from media_options import ADD, make_box, written
 from media_rtsp_srt import looped
 from relay import Relay
-from servers import AAC, AUDIO, H264, VIDEO, WebServer, ffmpeg, make_certificate, rtp_video, start_rtsp
+from servers import AAC, AUDIO, H264, VIDEO, WebServer, ffmpeg, forward, make_certificate, rtp_video, start_rtsp
 
 LOGIN = "admin:s3cret"
 BASIC = f"Basic {base64.b64encode(LOGIN.encode()).decode()}"
@@ -32,26 +30,11 @@ def trust(host, *certificates):
     host.run(["sh", "-c", f"mount -t tmpfs tmpfs /etc/ssl/certs && cat {files} >/etc/ssl/certs/ca-certificates.crt"])
 
 
-class Listener(socketserver.ThreadingTCPServer):
-    """Calls `serve` with each connection, after the TLS handshake if it has a certificate."""
-
-    daemon_threads = True
+class Listener(Acceptor):
+    """On a free port of the loopback interface."""
 
     def __init__(self, host, serve, certificate=None):
-        self.serve, self.certificate = serve, certificate
-        with host.entered():
-            super().__init__(("127.0.0.1", 0), None)
-        self.port = self.server_address[1]
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    def finish_request(self, request, _):
-        with contextlib.suppress(OSError):
-            if self.certificate:
-                context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-                context.load_cert_chain(self.certificate, self.certificate.with_suffix(".key"))
-                request = context.wrap_socket(request, server_side=True)
-            with request:
-                self.serve(request)
+        super().__init__(host, ("127.0.0.1", 0), serve, certificate=certificate)
 
 
 def answer(status, *headers):
@@ -179,7 +162,7 @@ def test_a_former_certificate_is_trusted_beside_the_authorities(lab):
             "source": f"{server.url}/clip.ts",
             "former_certificate": fingerprint(own),
         }
-        case.encoder(lab, name, host, media={**MEDIA, "port": server.server_port}, driver=driver).wait_state("active")
+        case.encoder(lab, name, host, media={**MEDIA, "port": server.port}, driver=driver).wait_state("active")
 
 
 @case.light
@@ -245,26 +228,16 @@ def test_rtmp_is_played_from_nginx_and_its_key_stays_secret(lab):
             ],
         )
 
-    def forward(client):
-        def copy(source, target):
-            with contextlib.suppress(OSError):
-                while data := source.recv(65536):
-                    target.sendall(data)
-
-        with host.entered():
-            server = socket.create_connection(("127.0.0.1", 1935))
-        threading.Thread(target=copy, args=[server, client], daemon=True).start()
-        copy(client, server)
-
     need_encoder()
     host, url = lab.host("enc"), "rtmp://127.0.0.1/live/s3cret-key"
     clip = ffmpeg(f"{VIDEO} {AUDIO} -t 4 {H264} {AAC}", lab.dir / "clip.mp4")
     certificate = make_certificate(lab.dir / "server.pem", "other.test")
     server, publisher = start_nginx(host), publish()
     relay = Relay(host, url)
+    proxy = Listener(host, lambda client: forward(client, host, 1935), certificate)
     secure = Relay(
         host,
-        f"rtmps://127.0.0.1:{Listener(host, forward, certificate).port}/live/s3cret-key",
+        f"rtmps://127.0.0.1:{proxy.port}/live/s3cret-key",
         f"certificate={fingerprint(certificate)}",
     )
     relay.expect_copy_of(clip)
@@ -329,7 +302,7 @@ def test_a_snapshot_is_refreshed_also_from_a_slow_camera_with_its_own_certificat
     camera, answering = {"image": red, "status": 200}, threading.Event()
     answering.set()
     web = WebServer(host, {"/snapshot.jpg": serve}, certificate)
-    url, option = f"https://{LOGIN}@127.0.0.1:{web.server_port}", f"certificate={fingerprint(certificate)}"
+    url, option = f"https://{LOGIN}@127.0.0.1:{web.port}", f"certificate={fingerprint(certificate)}"
     relay, rare = (
         Relay(host, f"{url}/snapshot.jpg", option, size="160x90"),
         Relay(host, f"{url}/red.jpg", option, "seconds=600", size="160x90"),

@@ -315,8 +315,8 @@ def test_certificates_are_verified_for_playlists_segments_and_keys(lab):
         {
             f"{untrusted.url}/good.m3u8": ("server-error", "untrusted"),
             f"{misnamed.url}/good.m3u8": ("server-error", "does not match"),
-            f"https://127.0.0.1:{good.server_port}/good.m3u8": ("server-error", "does not match"),
-            f"https://localhost:{plain.server_port}/good.m3u8": ("server-error", "TLS connection failed"),
+            f"https://127.0.0.1:{good.port}/good.m3u8": ("server-error", "does not match"),
+            f"https://localhost:{plain.port}/good.m3u8": ("server-error", "TLS connection failed"),
             **{
                 f"{good.url}/{name}": ("server-error", "untrusted")
                 for name in ("segment.m3u8", "key.m3u8", "encrypted.m3u8", "moved.ts")
@@ -366,7 +366,7 @@ def test_the_login_is_used_for_the_playlist_and_its_segments(lab):
     login = "user:p@ss/w#rd?%+ &"
     host, web = start(lab, dict.fromkeys(("/list.m3u8", "/list0.ts", "/list1.ts"), serve))
     clip = ffmpeg(f"{VIDEO} -t 2 {H264} {HLS}", lab.dir / "list.m3u8")
-    Relay(host, f"http://{login}@127.0.0.1:{web.server_port}/list.m3u8").expect_copy_of(clip)
+    Relay(host, f"http://{login}@127.0.0.1:{web.port}/list.m3u8").expect_copy_of(clip)
 
 
 @case.light
@@ -429,7 +429,7 @@ def test_failures_are_named(lab):
     expect_faults(
         host,
         {
-            f"http://user:s3cret@127.0.0.1:{web.server_port}/private": ("login-refused", "password"),
+            f"http://user:s3cret@127.0.0.1:{web.port}/private": ("login-refused", "password"),
             f"{web.url}/missing?token=s3cret": ("server-error", "not found"),
             f"{web.url}/holes.m3u8": ("server-error", "playlist entry: not found"),
             f"{web.url}/empty.m3u8": ("empty-stream",),
@@ -457,7 +457,7 @@ def test_names_are_resolved_and_a_new_resolver_file_causes_a_restart(lab):
             f"mkdir /run/etc; cp -a /etc/ld.so.cache /etc/alternatives /run/etc; mount --bind /run/etc /etc; {replace}",
         ]
     )
-    Relay(host, f"http://camera.test:{web.server_port}/clip.ts").wait_frames(1)
+    Relay(host, f"http://camera.test:{web.port}/clip.ts").wait_frames(1)
     relay = Relay(host, "http://other.test/")
     relay.wait_fault("server-unreachable", "cannot resolve")
     case.true(relay.process.running(), "it keeps trying")

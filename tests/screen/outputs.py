@@ -9,7 +9,7 @@ import time
 import case
 from defaults import DRIVER, IdleScreen, expect
 from hosts import XorgScreen
-from lab import wait_for
+from lab import wait_ended, wait_for
 from screen import BLUE, HEIGHT, PORT, RED, WIDTH, Screen, red_and_blue
 
 MISSING = "unknown or switched off"
@@ -29,7 +29,7 @@ class Computer(XorgScreen):
         self.is_watching = True
         watcher = threading.Thread(target=self.watch, daemon=True)
         watcher.start()
-        lab.on_close(lambda: (setattr(self, "is_watching", False), watcher.join()))
+        lab.on_close(lambda: (setattr(self, "is_watching", False), wait_ended(watcher)))
 
     def xrandr(self, *words):
         return super().xrandr(*map(str, words))

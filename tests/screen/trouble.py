@@ -9,7 +9,7 @@ import threading
 import time
 
 import case
-from lab import DEADLINE_S, preload, wait_for
+from lab import DEADLINE_S, preload, wait_ended, wait_for
 from screen import (BLUE, BLUE, COLOURS, FOLDER, HEIGHT, PORT, RED, USER, WIDTH, Keys, Screen, Source, join, make_picture, need_everything, paint_over, red_and_blue,
                     time_stamp)
 
@@ -284,7 +284,7 @@ def test_a_sender_without_pictures_does_not_keep_the_encoder_out(lab):
         screen.eye.wait_moving()
     finally:
         ended.set()
-        thread.join()
+        wait_ended(thread)
         sender.close()
 
 

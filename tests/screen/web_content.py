@@ -194,7 +194,7 @@ def test_a_page_that_is_shown_as_is_waits_for_a_slow_script(lab: Lab) -> None:
     board.show(site.url)
     board.wait_fault("login-refused", "or turn on show-as-is")
     site.routes["/"] = painted("white", f"Loading<script src={other.url}/data.js></script>")
-    board.show(site.url, allow=other.server_address[0], show_as_is=True)
+    board.show(site.url, allow=other.address, show_as_is=True)
     board.wait_shown()
 
 
@@ -311,7 +311,7 @@ def test_a_page_and_its_frames_are_online_and_have_the_language(lab: Lab) -> Non
         ({"language": "nl-NL"}, "nl-NL 31-12-2026 true nl-NL,nl;q=0.9"),
     ):
         facts.clear()
-        board.show(site.url, allow=other.server_address[0], **members)
+        board.show(site.url, allow=other.address, **members)
         wait_for("both documents report", lambda: len(facts) == 2)
         case.equal(facts, [f"/facts?true {wanted}"] * 2, "online, language, date, colour emoji and Accept-Language")
 
@@ -342,7 +342,7 @@ def test_a_service_worker_hides_neither_the_token_nor_a_dead_server(lab: Lab) ->
     case.equal(
         {header for path, header in site.requests if path != "/worker.js"}, {f"Bearer {SECRET}"}, "what the server gets"
     )
-    site.stop()
+    site.close()
     board.wait_fault("server-unreachable", "Connection refused")
 
 
@@ -388,7 +388,7 @@ def test_another_site_gets_no_token_for_its_requests(lab: Lab) -> None:
     site.routes["/slow"] = lambda request: (wait_for("the frame", lambda: other.count("/frame")), request.send(""))
     for answer, count in ((own, 5), (redirect(other.url), 10)):
         site.routes["/"] = answer
-        board.show(site.url, token=SECRET, allow=other.server_address[0])
+        board.show(site.url, token=SECRET, allow=other.address)
         wait_for(
             "all requests",
             lambda count=count: site.count("/theirs") >= count and site.count("/ours") == 5,

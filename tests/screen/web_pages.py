@@ -126,7 +126,7 @@ def test_a_failing_server_gives_a_fault_an_alert_and_the_fallback(lab: Lab) -> N
             (redirect("/login"), "login-refused", "login form"),
         ],
     )
-    site.stop()
+    site.close()
     board.wait_fault("server-unreachable", "Connection refused")
     case.equal(len(board.service.processes), 1, "browsers")
     board.expect_no_secret()
@@ -234,7 +234,7 @@ def test_a_page_fills_the_picture_with_its_zoom_and_time_zone(lab: Lab) -> None:
     ]
     case.equal(wrong[:5], [], "rows and columns of pixels that are not red")
     wait_for("zoom, width and time zone", lambda: site.count("/facts/2/160/-540"), explain=lambda: site.requests[-3:])
-    site.stop()  # long before the next reload
+    site.close()  # long before the next reload
     board.wait_fault("server-unreachable", "Connection refused")
 
 
@@ -445,7 +445,7 @@ def test_a_page_cannot_follow_its_own_name_to_another_address(lab: Lab) -> None:
     board.show("http://board.test/")
     board.wait_shown()
     wait_for("the page's requests", lambda: first.count("/command"))
-    set_names(board, board=second.server_address[0])
+    set_names(board, board=second.address)
     board.wait_shown("blue")
     case.equal(
         (second.count("/command"), len(board.service.processes)), (0, 2), "the old page's requests, and browsers"

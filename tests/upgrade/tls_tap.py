@@ -4,14 +4,13 @@ The tests derive the keys themselves, so a change that both ends of a link make 
 has no pre-shared keys before 3.13.
 """
 
-import contextlib
 import ctypes
 import dataclasses
 import select
 import socket
-import threading
 from ctypes import c_char_p, c_int, c_long, c_uint, c_void_p
 
+from acceptor import Acceptor
 from lab import DEADLINE_S
 
 SUITES = b"TLS_CHACHA20_POLY1305_SHA256:TLS_AES_128_GCM_SHA256"
@@ -99,25 +98,16 @@ class Tap:
     def __init__(self, host, onward, address, key_of):
         self.onward, self.address, self.key_of = onward, address, key_of
         self.conversations = []
-        with host.entered():
-            self.listener = socket.create_server(("", address[1]))
-        host.lab.on_close(lambda: self.listener.shutdown(socket.SHUT_RDWR))
-        threading.Thread(target=self._serve, daemon=True).start()
-
-    def _serve(self):
-        with self.listener, contextlib.suppress(OSError):
-            while True:
-                threading.Thread(target=self._copy, args=[self.listener.accept()[0]], daemon=True).start()
+        Acceptor(host, ("", address[1]), self._copy)
 
     def _copy(self, connection):
-        with connection:
-            client = Channel(connection, self.key_of)
-            server = connect(self.onward, self.address, self.key_of, client.identity)
-            self.conversations.append(conversation := Conversation(client.identity))
-            with server.socket:
-                while (data := (sender := select.select([client, server], [], [])[0][0]).receive()) is not None:
-                    if sender is client:
-                        conversation.sent += data
-                    else:
-                        conversation.answered += data
-                    (server if sender is client else client).send(data)
+        client = Channel(connection, self.key_of)
+        server = connect(self.onward, self.address, self.key_of, client.identity)
+        self.conversations.append(conversation := Conversation(client.identity))
+        with server.socket:
+            while (data := (sender := select.select([client, server], [], [])[0][0]).receive()) is not None:
+                if sender is client:
+                    conversation.sent += data
+                else:
+                    conversation.answered += data
+                (server if sender is client else client).send(data)

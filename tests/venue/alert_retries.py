@@ -1,13 +1,13 @@
 """When a failed alert is tried again, with real connections. The server's clock leaps over the pauses."""
 
 import contextlib
-import http.server
 import itertools
 import socket
 import threading
 import time
 
 import case
+from acceptor import HttpRequest, HttpServer
 from case import equal, true
 from clock import Clock
 from control import Control
@@ -82,19 +82,17 @@ def test_a_destination_that_may_have_the_message_keeps_the_growing_pause(lab: La
     equal(site.copies(), before, "the copies")
 
 
-class Proxy(http.server.HTTPServer):
+class Proxy(HttpServer):
     """It answers each CONNECT with the next status, and then hangs up. So with 200, the TLS handshake fails."""
 
     def __init__(self, host: Host, statuses: list[int]) -> None:
-        with host.entered():
-            super().__init__(("127.0.0.1", 0), Tunnel)
         self.statuses = itertools.cycle(statuses)
         self.ended = threading.Semaphore(0)  # counts the attempts that the client has given up
-        self.env = {"no_proxy": "", "https_proxy": f"http://127.0.0.1:{self.server_port}"}
-        threading.Thread(target=self.serve_forever, daemon=True).start()
+        super().__init__(host, ("127.0.0.1", 0), Tunnel, in_turn=True)
+        self.env = {"no_proxy": "", "https_proxy": f"http://127.0.0.1:{self.port}"}
 
 
-class Tunnel(http.server.BaseHTTPRequestHandler):
+class Tunnel(HttpRequest):
     server: Proxy
 
     def do_CONNECT(self) -> None:

@@ -67,8 +67,7 @@ def test_the_test_command_names_each_failure_and_never_the_url(lab: Lab) -> None
             ({"text": "The Crown: test alert; no action is needed"}, 0),
             "one message",
         )
-    webhook.shutdown()
-    webhook.server_close()
+    webhook.close()
     true("cannot post to the webhook" in control.yoke("alert", "--test").err, "a closed port")
     true(SECRET not in control.process.log() + json.dumps(control.call("GET", "/state?all")), "the secret is kept")
 

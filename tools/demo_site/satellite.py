@@ -1,12 +1,10 @@
 """A simulated DirecTV receiver behind a network encoder, whose stream follows the channel."""
 
-import contextlib
-import http.server
 import subprocess
-import threading
 
 import channels
 import clips
+from acceptor import HttpRequest, HttpServer
 from directv_sim import DirecTV
 from lab import Host
 
@@ -21,15 +19,14 @@ LINEUP = {  # name, programme and picture
 FAVOURITES = [{"channel": number, "name": name} for number, (name, _, _) in LINEUP.items()]
 
 
-class Output(http.server.BaseHTTPRequestHandler):
+class Output(HttpRequest):
     server: "Satellite"
 
     def do_GET(self) -> None:
         self.send_response(200)
         self.end_headers()
-        with contextlib.suppress(OSError):
-            while self.play(self.server.receiver.channel):
-                pass
+        while self.play(self.server.receiver.channel):
+            pass
 
     def play(self, number: str) -> bool:
         """Returns true when the channel has changed."""
@@ -59,19 +56,11 @@ class Output(http.server.BaseHTTPRequestHandler):
                 self.wfile.write(chunk)
         return self.server.receiver.channel != number
 
-    def log_message(self, *_: object, **__: object) -> None:
-        pass
 
-
-class Satellite(http.server.ThreadingHTTPServer):
+class Satellite(HttpServer):
     def __init__(self, host: Host) -> None:
         self.url = f"http://127.0.0.1:{PORT}/"
         self.receiver = DirecTV(host)
         self.receiver.channels = {number: (name, title) for number, (name, title, _) in LINEUP.items()}
         self.receiver.channel = "209"
-        with host.entered():
-            super().__init__(("127.0.0.1", PORT), Output)
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    def server_bind(self) -> None:
-        super(http.server.HTTPServer, self).server_bind()  # without a name lookup
+        super().__init__(host, ("127.0.0.1", PORT), Output)
