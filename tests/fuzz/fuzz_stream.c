@@ -163,7 +163,6 @@ static void check_message(struct yk_slice message)
         size = yk_screen_facts_write(&facts, out);
         FUZZ_CHECK(yk_screen_facts_read(&facts_again, (struct yk_slice){out, size}),
                    "facts always fit");
-        facts.revision = YK_SCREEN_REVISION;
         size = strlen(facts_again.trouble); /* it may have been shortened */
         memset(facts.trouble + size, 0, sizeof facts.trouble - size);
         FUZZ_CHECK(memcmp(&facts, &facts_again, sizeof facts) == 0,

@@ -33,6 +33,6 @@ class FakeGateway:
 
     def _report(self, agent):
         generation = self.last("play", "stop", "link").get("generation", 0)
-        facts = {"revision": 5, "generation": generation, "datagrams": 1, "picture_ms": min(generation, 1)}
+        facts = {"generation": generation, "datagrams": 1, "picture_ms": min(generation, 1)}
         for report in (self.viewer, facts | self.facts):
             agent.send(json.dumps(report, sort_keys=True, separators=(",", ":")).encode())

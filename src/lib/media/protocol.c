@@ -144,7 +144,6 @@ size_t yk_screen_facts_write(const struct yk_screen_facts *facts, uint8_t *out)
     struct yk_screen_facts fitted = *facts;
     size_t size;
 
-    fitted.revision = YK_SCREEN_REVISION;
     while ((size = write_facts(&fitted, out)) == 0 && fitted.trouble[0] != '\0') {
         fitted.trouble[strlen(fitted.trouble) / 2] = '\0';
     }

@@ -61,8 +61,6 @@
 #define YK_SCREEN_NOTICE_MAX 2048    /* bytes, UTF-8 */
 #define YK_SCREEN_SMALL_PRINT "\n\n" /* in a text: the rest is in small type */
 
-/* COMPATIBILITY: an agent of 0.9.0 offers no settings and no decryption without this fact. */
-#define YK_SCREEN_REVISION 5
 #define YK_SCREEN_VOLUME_MAX 100
 /* Bytes of a mode's name, terminated: "1920x1080@60", or "1920x1080i@50" if it is interlaced. The
  * rate is rounded to whole hertz. */
@@ -152,8 +150,8 @@ struct yk_screen_viewer {
     bool is_slow; /* refines YK_VIEWER_STALLED: the picture moves, but stays late or skips */
 };
 
-/* The facts, in the order of the message. All but `output`, `revision`, `starts` and `trouble` are
- * about the last ordered stream. An unknown number is 0, an unknown text "". */
+/* The facts, in the order of the message. All but `output`, `starts` and `trouble` are about the
+ * last ordered stream. An unknown number is 0, an unknown text "". */
 #define YK_SCREEN_FACTS(NUMBER, TEXT)                                                             \
     NUMBER(bytes)                        /* that came, of this stream */                          \
     TEXT(cause, 24)                      /* fault code of a missing or bad picture */             \
@@ -176,7 +174,6 @@ struct yk_screen_viewer {
     NUMBER(packets)    /* transport stream packets of the played tracks */                        \
     NUMBER(picture_ms) /* from the order to the first picture; 0: there was none */               \
     NUMBER(repaired)   /* transport stream packets that were lost and restored */                 \
-    NUMBER(revision)   /* of this protocol; set by yk_screen_facts_write */                       \
     TEXT(second_sender, 22) /* ADDRESS:PORT of another one in the same group; it is ignored */    \
     TEXT(sender, 22)        /* ADDRESS:PORT whose stream is shown */                              \
     NUMBER(silent_ms)       /* since the last datagram, or since the order */                     \

@@ -98,7 +98,6 @@ START_TEST(facts_are_read_as_they_were_written)
     memset(&facts, 0, sizeof facts); /* what is between the members, too */
     memset(&read, 0xff, sizeof read);
     facts.generation = 7;
-    facts.revision = YK_SCREEN_REVISION;
     facts.still_ms = 250;
     snprintf(facts.codec, sizeof facts.codec, "h264");
     size = yk_screen_facts_write(&facts, message);
