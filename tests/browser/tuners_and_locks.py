@@ -29,7 +29,7 @@ def check_idle_sources(venue, anna):
 
 def check_browser(venue, anna):
     venue.crowd.update("bar-tv-2", decodes=["stream", "browser"])
-    venue.crowd.warn("bar-tv-2", "no-tv", "browser-closed")
+    venue.crowd.warn("bar-tv-2", "browser-closed")
     anna.wait_text("[data-screen=bar-tv-2][data-tone=amber]", "Browser closed")
     anna.switch("menu", "bar-tv-2", answer="Browser closed Bar TV 2: Menu Open its link")
     anna.select()

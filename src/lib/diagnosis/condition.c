@@ -1,6 +1,5 @@
 #include "diagnosis/condition.h"
 
-#include "diagnosis/decoding.h"
 #include "diagnosis/label.h"
 
 /* The fallback while it is on the screen, or else the source. */
@@ -40,11 +39,9 @@ static bool is_watched(const struct yk_peers *peers, const struct yk_peer *sourc
     return false;
 }
 
-/* COMPATIBILITY: browser screens of 0.9.0 add no-tv to each of their cautions. */
 static bool is_relevant(const struct yk_peer *peer, enum yk_fault warning)
 {
-    return warning == YK_FAULT_NO_TV ? !yk_is_browser(peer)
-                                     : yk_fault_info(warning)->hint == NULL || is_on(peer);
+    return yk_fault_info(warning)->hint == NULL || is_on(peer);
 }
 
 bool yk_warning_report(char out[YK_REPORT_DETAIL_MAX + 1], const struct yk_peer *peer,

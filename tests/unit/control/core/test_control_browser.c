@@ -6,7 +6,7 @@ static void open_closed(void)
 {
     open_site();
     bar_node("tv-1")->traits.decodes = YK_FORMAT_STREAM | YK_FORMAT_BROWSER;
-    bar_node("tv-1")->trait_faults = YK_FAULTS(YK_FAULT_NO_TV, YK_FAULT_BROWSER_CLOSED);
+    bar_node("tv-1")->trait_faults = YK_FAULTS(YK_FAULT_BROWSER_CLOSED);
     bar_describe("tv-1");
     pass(YK_SECOND);
 }
