@@ -16,7 +16,7 @@ enum yk_gateway_record_type {
     /* The value is the H.264 profile from a child, and the sequence's number to the page. */
     YK_RECORD_VIDEO_HEADER = 'V',
     /* Replaces the video's header within a sequence, before a keyframe. The timeline and the audio
-     * go on. The value is the profile from a child, and the time of the last frame to the page. */
+     * go on. The value is the H.264 profile, which the page ignores. */
     YK_RECORD_NEXT_HEADER = 'H',
     YK_RECORD_AUDIO_HEADER = 'A', /* empty: there is no audio from now on */
     /* One frame each. The value is its presentation time in milliseconds. */

@@ -66,9 +66,6 @@ void yk_viewer_offer(struct yk_viewer *viewer, struct yk_record record,
 
         viewer->unshown += pause < FRAME_TIME_MAX ? pause : FRAME_TIME_MAX;
         viewer->frame_at = now;
-    } else if (record.type == YK_RECORD_NEXT_HEADER) {
-        /* COMPATIBILITY: the record format of 0.9.0 has the last frame's time here. */
-        record.value = backlog->newest_ms;
     }
     make_room(viewer, now);
     if (viewer->delivery == YK_DELIVERY_SKIPPING ? record.type == YK_RECORD_KEYFRAME : is_header) {
