@@ -6,6 +6,7 @@ import shutil
 import time
 
 import case
+import history
 from club_probes import need_built
 from compare import Surface, members
 from installation import PATIENT, Installation
@@ -78,7 +79,8 @@ def write_agency(lab: Lab, release: pathlib.Path) -> None:
     leave_schedule_behind(agency, admin)
     agency.stop_control()
 
-    shed.write("sign.json", node_file("consumer"))
+    no_key = {"psk_file": None} if release in history.recorded("0.10.0") else {}  # from then on, it is a choice
+    shed.write("sign.json", node_file("consumer") | no_key)
     shed.run("agent --config /etc/yoke/sign.json --commission")
     case.leave_orderly(lab)
     for host, name in ((agency, "files"), (shed, "open")):
@@ -123,7 +125,7 @@ def agency_choices(lab: Lab, release: pathlib.Path) -> dict[str, object]:
 
 
 def open_node(lab: Lab, release: pathlib.Path) -> dict[str, object]:
-    """Neither its file nor its host names a key."""
+    """Its host has no key. Its file has no `psk_file` in 0.9.0, and a null one from 0.10.0."""
     shed = Installation(lab, "shed")
     copy_files(release / "agency/open", shed.root)
     shed.run("agent --config /etc/yoke/sign.json --check")

@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 
 import agency
 import certificates
+import clinic
 import club
 import club_probes
 import fixtures
@@ -63,7 +64,7 @@ SITES = {
     "stream.json": Site(links.write_stream, ("0.3.0",), {"0.3.0": [links.encrypted_stream]}),
     "pub": Site(
         pub_fixtures.write_pub,
-        ("0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"),
+        ("0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"),
         {
             "0.4.0": pub_readers.READERS,
             "0.5.0": [pub_readers.browser_link, pub_readers.repaired_database],
@@ -78,6 +79,7 @@ SITES = {
     "certificates": Site(certificates.write_certificates, ("0.7.0",), {"0.7.0": [certificates.renewed_certificates]}),
     "former": Site(former_files.write_former_files, ("0.8.0",), {"0.8.0": [former_files.former_files]}),
     "agency": Site(agency.write_agency, ("0.9.0",), {"0.9.0": [agency.agency_choices, agency.open_node]}),
+    "clinic": Site(clinic.write_clinic, ("0.10.0",), {"0.10.0": [clinic.clinic_control, clinic.clinic_nodes]}),
 }
 # Each with the releases whose files it applies to, oldest first.
 WRITERS = {site.writer: site.releases() for site in SITES.values()}

@@ -1,27 +1,51 @@
-"""What has changed on purpose since a recording. Each function translates it back, and nothing else.
+"""What has changed on purpose since a recording. Each change has its step under "Before you upgrade"."""
 
-Up to 0.9.0, a box reported "encrypt": false for a source whose owner had not chosen. Such a source now has
-"encrypt": null and "encryption": "site".
-"""
+import pathlib
+from typing import Any
 
+import history
 from compare import Surface
 
-
-def as_recorded(node: dict[str, object]) -> dict[str, object]:
-    """No owner of a recorded box has chosen a plain source, so only another sender's multicast stream may be one."""
-    if "encryption" not in node:
-        return node
-    default = "none" if str(node.get("host")).startswith("rtp://") else "site"
-    found = node["encryption"], node["encrypt"]
-    return node | {"encrypt": {(default, None): False, ("players", True): True}.get(found, repr(found))}
+# Since the last release. Empty this when you record the next one.
+REMOVED_OPTIONS = {"yoke pair: flags": {"--known"}}
+REMOVED_MEMBERS = {"can_auto_size", "can_low_delay", "can_multicast", "can_page_language", "can_show_as_is", "can_tune"}
 
 
-def allow_null_encrypt(surface: Surface) -> Surface:
-    for items in surface.items.values():
-        items.update([f"{item}:boolean" for item in items if item.endswith("nodes[].encrypt")])
+def without_removed(surface: Surface) -> Surface:
+    for subject, items in surface.items.items():
+        items -= REMOVED_OPTIONS.get(subject, set())
+        items -= {item for item in items if item.partition(":")[0].rpartition(".")[2] in REMOVED_MEMBERS}
     return surface
 
 
-def is_new_in_export(member: str) -> bool:
-    """A box of 0.9.0 refuses unknown arguments, but ignores unknown members of an export."""
-    return member == "export.encryption:string"
+def with_former_encrypt(value: Any) -> Any:
+    """Up to 0.9.0, a box reported "encrypt": false for a source whose owner had not chosen. Such a source now has
+    "encrypt": null and "encryption": "site".
+
+    No owner of such a box has chosen a plain source, so only another sender's multicast stream may be one."""
+    if isinstance(value, list):
+        return [with_former_encrypt(item) for item in value]
+    if not isinstance(value, dict):
+        return value
+    if "encryption" not in value:
+        return {name: with_former_encrypt(member) for name, member in value.items()}
+    default = "none" if str(value.get("host")).startswith("rtp://") else "site"
+    found = value["encryption"], value["encrypt"]
+    return value | {"encrypt": {(default, None): False, ("players", True): True}.get(found, repr(found))}
+
+
+def withdraw_computers(values: dict[str, Any]) -> None:
+    """Since 0.10.0, rooms are not offered a source that has an input port or a linked one."""
+    ports = [screen for screen in values["screens"] if screen["kind"] == "usb"]
+    for source in values["sources"]:
+        if any(port["id"] == f"{source['id']}-input" or port["belongs"] == source["id"] for port in ports):
+            source["everywhere"] = False
+
+
+def comparable(release: pathlib.Path, reader: str, recorded: Any, found: Any) -> tuple[Any, Any]:
+    """Returns the recorded and the found values, without the differences that are intended."""
+    if release in history.recorded("0.10.0"):
+        return recorded, found
+    if reader == "hotel_control":
+        withdraw_computers(recorded)
+    return recorded, with_former_encrypt(found)

@@ -4,7 +4,6 @@ import json
 
 import case
 import history
-from changes import allow_null_encrypt
 from club import running_club
 from compare import Surface, members
 from hotel import CODE, Hotel
@@ -99,7 +98,7 @@ def add_box_calls(hotel, box, calls, after_adoption=lambda: None):
         if conversation.answered and (request := first_line(conversation.sent))["request"] in REQUESTS:
             add_exchange(surface, "key", request, first_line(conversation.answered))
     box.cut_power()
-    return allow_null_encrypt(without_varying_types(surface))
+    return without_varying_types(surface)
 
 
 PROBES = (club_api, club_setup, club_link)

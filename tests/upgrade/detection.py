@@ -7,6 +7,7 @@ import sqlite3
 
 import agency
 import certificates
+import clinic
 import club
 import former_files
 import hall
@@ -426,6 +427,29 @@ def test_a_lost_choice_of_encryption_room_or_former_owner_is_reported(lab):
     expect_losses(
         lab, release, agency.agency_choices, "/encrypted/hotel", "/rooms/0/sources", "/schedules/monday/has_problem"
     )
+
+
+def test_a_lost_zone_offer_or_kind_of_private_source_is_reported(lab):
+    release = copy_release(lab, "0.10.0")
+    replace(release / "clinic/zone.env", "TZ=", "ZONE=")
+    with contextlib.closing(sqlite3.connect(release / "clinic/files" / DATABASE)) as database, database:
+        database.execute("UPDATE records SET value = json_remove(value, '$.everywhere', '$.desktop', '$.laptop')")
+    seen = (f"/the guest sees/{source}" for source in clinic.SOURCES)
+    expect_losses(lab, release, clinic.clinic_control, "/schedule/time_zone", "/schedule/next", *seen)
+
+
+def test_a_lost_encryption_of_a_usb_source_is_reported(lab):
+    release = copy_release(lab, "0.10.0")
+    replace(release / "clinic/files/etc/yoke/scanner.json", '"encrypt": true', '"encrypt": false')
+    expect_losses(lab, release, clinic.clinic_nodes, "/USB is encrypted/by default")
+
+
+@early
+def test_an_export_that_has_lost_the_choice_of_a_plain_source_is_reported(lab):
+    release = copy_release(lab, "0.10.0")
+    with contextlib.closing(sqlite3.connect(release / "pub/backup.db")) as database, database:
+        database.execute("UPDATE records SET value = replace(value, 'encryption', 'unknown') WHERE kind = 'box_nodes'")
+    expect_losses(lab, release, pub_readers.pub_backup, "/nodes/Antenna/encryption")
 
 
 def test_a_reply_may_gain_members_but_a_request_no_arguments(_lab):

@@ -10,7 +10,6 @@ import unittest.mock
 import case
 import updates
 from box_host import BoxHost
-from changes import as_recorded
 from compare import differences, stable
 from file_source import FileSource
 from hotel import (
@@ -101,17 +100,6 @@ def hotel_control(lab, release):
     return values
 
 
-def withdraw_computers(values):
-    """Since 0.10.0, rooms are not offered a source that has an input port or a linked one."""
-    ports = [screen for screen in values["screens"] if screen["kind"] == "usb"]
-    for source in values["sources"]:
-        if any(port["id"] == f"{source['id']}-input" or port["belongs"] == source["id"] for port in ports):
-            source["everywhere"] = False
-
-
-hotel_control.upgrade = withdraw_computers
-
-
 def hotel_alerts(lab, release):
     """No route shows the secrets of the destinations, so the queued alert must arrive. Then control.json sets both."""
     hotel, admin = restore_hotel(lab, release)
@@ -181,7 +169,7 @@ def finish_update(admin, box, host):
 
 def nodes_of(admin, box):
     nodes = admin.call("GET", f"/boxes/{box.id}")["nodes"]
-    return {node["id"]: stable(as_recorded(node), {"revision"}) for node in nodes}
+    return {node["id"]: stable(node, {"revision"}) for node in nodes}
 
 
 def hotel_box(lab, release):

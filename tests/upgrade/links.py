@@ -11,7 +11,6 @@ import case
 import peer
 import tls_tap
 from box_host import CARD, PORT
-from changes import is_new_in_export
 from compare import Surface, members
 from fake_encoder import JPEG
 from hotel import CODE, NEXT_KEY, Hotel, add_image, ask_box, fingerprint, key_from_code, site_key
@@ -141,7 +140,7 @@ def first_line(data):
 
 def add_exchange(surface, proof, request, reply):
     """A box refuses arguments that it does not know, so they are part of the subject, and none may be added."""
-    arguments = ", ".join(sorted({one for one in members(request.pop("arguments", {})) if not is_new_in_export(one)}))
+    arguments = ", ".join(sorted(set(members(request.pop("arguments", {})))))
     subject = f"with the {proof}: {request.pop('request')}({arguments})"
     surface.add(
         subject,

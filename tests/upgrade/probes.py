@@ -220,8 +220,8 @@ def add_answer(surface, subject, response):
     elif kind == "application/json":
         answer = json.loads(text)
         # Which events are the newest depends on timing. The recording covers their details.
-        if "events" in answer:
-            answer["events"] = stable(answer["events"], {"detail", "node", "operation"})
+        for name in answer.keys() & {"events", "notable_events"}:
+            answer[name] = stable(answer[name], {"detail", "node", "operation"})
         if answer.get("type") == "log" and "problems=true" not in subject:
             answer["rows"] = without_problems(answer["rows"])
         surface.add(

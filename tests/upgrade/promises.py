@@ -7,6 +7,7 @@ import json
 
 import case
 import catalog
+import changes
 import history
 from compare import Surface, differences
 
@@ -14,15 +15,17 @@ from compare import Surface, differences
 def lost_values(lab, release, reader):
     expected = json.loads(catalog.values_file(release, reader).read_text(encoding="utf-8"))
     case.true(expected, f"{release.name}: no values are recorded for {reader.__name__}")
-    if hasattr(reader, "upgrade"):  # a change that "Before you upgrade" announces
-        reader.upgrade(expected)
-    return differences(expected, reader(lab, release))
+    return differences(*changes.comparable(release, reader.__name__, expected, reader(lab, release)))
+
+
+def promised_surface(release, probe):
+    surface = Surface(catalog.surface_file(release, probe).read_text(encoding="utf-8"))
+    case.true(surface.items, f"{release.name}: no surface is recorded for {probe.__name__}")
+    return changes.without_removed(surface)
 
 
 def lost_items(lab, release, probe):
-    expected = Surface(catalog.surface_file(release, probe).read_text(encoding="utf-8"))
-    case.true(expected.items, f"{release.name}: no surface is recorded for {probe.__name__}")
-    return expected.missing_from(probe(lab))
+    return promised_surface(release, probe).missing_from(probe(lab))
 
 
 def make_test(find_losses, release, observer):

@@ -172,6 +172,12 @@ def use_low_delay_and_rooms(admin, box):
     wait_for("the card's export", lambda: "low_delay" in stored_records(box)["box_nodes", nodes["Card"]])
 
 
+def make_plain(admin, box, source):
+    """What 0.10.0 added. Only `encryption` tells this export from an earlier one without a choice."""
+    admin.call("PUT", f"/boxes/{box.id}/nodes/{source}", {"encrypt": False})
+    wait_for("its export", lambda: '"encryption":"none"' in stored_records(box)["box_nodes", source])
+
+
 def add_records(admin, screen, nodes):
     sky = nodes["Sky"]
     wait_for("the tuner", lambda: devices_of(admin)[sky].get("tuned"))
@@ -275,6 +281,8 @@ def write_pub(lab, release):
         use_low_delay_and_rooms(admin, office)
     if release in history.recorded("0.8.0"):
         admin.call("PUT", "/alerts/heartbeat", {"url": HEARTBEAT_URL})
+    if release in history.recorded("0.10.0"):
+        make_plain(admin, office, nodes["Antenna"])
     add_records(admin, bar.id, nodes)
     context |= {
         "office": office.id,

@@ -62,11 +62,17 @@ def pick(value, *names):
     return {name: value[name] for name in names}
 
 
+def lasting_media(node):
+    """A seal has the key's fingerprint, and then a number that each start chooses."""
+    media = node["media"]
+    return {"media": media | {"seal": media["seal"].partition("-")[0]} if media and "seal" in media else media}
+
+
 def node_values(status):
     values = pick(status, "group", "port", "interface", "key") | pick(
         status["self"], "id", "name", "role", "kind", "pairing"
     )
-    return values | (pick(status["self"], "media") if values["kind"] == "hdmi" else {})  # USB media needs the device
+    return values | (lasting_media(status["self"]) if values["kind"] == "hdmi" else {})  # USB media needs the device
 
 
 def nodes(lab, release):

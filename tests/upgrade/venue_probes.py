@@ -33,7 +33,7 @@ COMMANDS = (
     "set news name=News --timeout 0.1 --json",
     "pair left right sat --wall 1x2 --json",
     "pair bar-1 sat --json",
-    "pair left nothing --known --timeout 0.1",
+    "pair left nothing --timeout 0.1",
     "switch left right sat --wall 2x1 --json",
     "switch left hall --to sat --wall 2x2 --json",
     "switch bar-1 --to sat --json",

@@ -9,7 +9,7 @@ from compare import differences, members, stable
 from fixtures import DATABASE
 from installation import CONTROL, PATIENT
 from lab import wait_for
-from readers import DERIVED, node_values, pick, without_problems
+from readers import DERIVED, lasting_media, node_values, pick, without_problems
 from venue import WEBHOOK_PORT, Venue, devices_of, restore_venue, wait_look
 from webhook import Webhook
 
@@ -17,7 +17,7 @@ WALL = ("left", "right")
 
 
 def stored_by(node):
-    return pick(node, "name", "pairing", "media", "settings", "device") | {"tile": node.get("tile")}
+    return pick(node, "name", "pairing", "settings", "device") | lasting_media(node) | {"tile": node.get("tile")}
 
 
 def displays(box):

@@ -11,17 +11,16 @@ import history
 import links
 import pub_probes
 from case import equal
-from compare import Surface
 from hotel import Hotel, add_image
 from hotel_fixtures import pack_update, upload
 from image_host import NEW, OLD
 from lab import BUILD, wait_for
 from old_nodes import RELEASE, released_yoke
+from promises import promised_surface
 
 
 def expect_recorded(probe, surface):
-    recorded = Surface(catalog.surface_file(catalog.SURFACE, probe).read_text(encoding="utf-8"))
-    equal(recorded.missing_from(surface), [], f"lost beside {RELEASE}")
+    equal(promised_surface(catalog.SURFACE, probe).missing_from(surface), [], f"lost beside {RELEASE}")
 
 
 def with_old_box(lab):
