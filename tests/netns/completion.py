@@ -169,7 +169,7 @@ def test_the_place_on_the_line_decides_what_is_offered(lab):
             (["keygen", ""], [":files"]), (["agent", "--config", ""], [":files"]),
             (["nonsense", ""], [])):
         wait_completed(host, words, wanted)
-    case.true({"--known", "--blind"} <= set(completed(host, "pair", "--")), "options of pair")
+    case.true({"--wait", "--blind"} <= set(completed(host, "pair", "--")), "options of pair")
     for words in (["pair", "dec", "enc", ""], ["pair", "--"], ["snoop", "--media", "-"]):
         case.true({"--config", "--json", "--help"} <= set(completed(host, *words)), f"options after {words}")
 

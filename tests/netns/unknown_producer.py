@@ -39,7 +39,6 @@ def test_only_blind_pairs_it_whatever_the_streams_are(lab):
             (["stdin", "stdout"], [], 69),
             (["stdin", "stdout"], ["--blind"], 0),
             ([], ["--json"], 69),
-            ([], ["--known", "--json"], 69),
         )
     ):
         producer = f"new-{number}"

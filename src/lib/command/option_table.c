@@ -537,7 +537,6 @@ static const struct yk_option rows[] = {
      CHOICE(wait, until_active)},
     {YK_TAKES_PAIR, "--blind", NULL, "pair with an unknown source instead of waiting for it",
      FLAG(blind)},
-    {YK_TAKES_PAIR, "--known", NULL, "reject an unknown source (the default)", FLAG(known)},
     {YK_TAKES_WAIT_IDLE, "--wait", "STATE", "wait until applied (saved; the default) or idle",
      CHOICE(wait, until_idle)},
     {YK_TAKES_TIMEOUT, "--timeout", "SECONDS", "maximum time to wait (default: 5)",

@@ -220,9 +220,6 @@ static bool check_whole(const struct yk_options *options, const struct yk_verb *
             "%s cannot be combined with --config, which sets the network and keys; use one of them",
             options->network_option);
     }
-    if (options->known && options->blind) {
-        return refuse_both("--known", "--blind", why);
-    }
     if (options->plain && options->encrypt) {
         return refuse_both("--plain", "--encrypt", why);
     }

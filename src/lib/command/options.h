@@ -117,7 +117,6 @@ struct yk_options {
     bool listen_given;
     enum yk_state wait; /* state to wait for; YK_STATE_NONE: only until the intent is applied */
     bool blind;         /* pair: with a producer that nobody knows too */
-    bool known;         /* pair: reject an unknown producer, as without --blind */
     unsigned wall_rows, wall_columns; /* 0: not given */
     const char *words[YK_WORDS_MAX];
     size_t word_count;

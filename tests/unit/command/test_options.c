@@ -278,12 +278,6 @@ START_TEST(the_agent_accepts_every_prefix_of_version_0_1_0)
 }
 END_TEST
 
-START_TEST(known_and_blind_exclude_each_other)
-{
-    REFUSES("--known cannot be combined with --blind", pair, "a", "b", "--blind", "--known");
-}
-END_TEST
-
 START_TEST(a_number_is_within_its_bounds)
 {
     ck_assert(PARSE(snoop, "--tracked", "16"));
@@ -359,7 +353,6 @@ int main(void)
         an_unknown_option_is_refused_with_the_nearest,
         values_are_where_they_belong,
         the_agent_accepts_every_prefix_of_version_0_1_0,
-        known_and_blind_exclude_each_other,
         the_number_of_words_is_checked,
         identify_takes_any_number_of_screens,
         a_configuration_stands_alone,
