@@ -35,13 +35,7 @@ static bool describe(struct yk_box_reply *reply)
         yk_gadget_has_controller(), "capture_devices", yk_box_capture_devices(), "sound_inputs",
         yk_box_sound_inputs(), "sound_outputs", yk_box_sound_outputs(), "usb_devices",
         yk_box_usb_devices(), "nodes", yk_box_node_list(), "image", yk_box_image_describe());
-    json_object_set_new(reply->result, "can_tune", json_true());
-    json_object_set_new(reply->result, "can_multicast", json_true());
     json_object_set_new(reply->result, "browser_built", yk_box_browser_date());
-    json_object_set_new(reply->result, "can_auto_size", json_true());
-    json_object_set_new(reply->result, "can_page_language", json_true());
-    json_object_set_new(reply->result, "can_show_as_is", json_true());
-    json_object_set_new(reply->result, "can_low_delay", json_true());
     json_object_set_new(reply->result, "can_present", json_boolean(yk_box_site_has_control()));
     json_object_set_new(reply->result, "has_gateway", json_boolean(yk_box_has_gateway()));
     json_object_update_new(reply->result, yk_box_site_describe_host());
