@@ -47,9 +47,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     FUZZ_CHECK(decode(&decoder_again, (struct yk_slice){bytes, encoded}, &again),
                "what is encoded can be decoded");
     FUZZ_CHECK(decoder_again.encoded.data == bytes, "what is encoded is canonical");
-    if (frame.type == YK_TYPE_ANN && !frame.as.ann.has_faults) {
-        frame.as.ann.faults = YK_NO_FAULTS; /* `warnings` is only sent with `faults` */
-    }
     FUZZ_CHECK(fuzz_frames_equal(&frame, &again), "what is encoded decodes to the same");
     FUZZ_CHECK(yk_frame_encode(&again, open_auth(), bytes_again) == encoded &&
                    memcmp(bytes, bytes_again, encoded) == 0,

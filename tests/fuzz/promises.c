@@ -137,10 +137,10 @@ static bool anns_equal(const struct yk_ann *a, const struct yk_ann *b)
     return a->role == b->role && a->kind == b->kind && yk_slice_equal(a->name, b->name) &&
            a->state == b->state && a->has_err == b->has_err && yk_slice_equal(a->err, b->err) &&
            fuzz_pairings_equal(&a->pairing, &b->pairing) && yk_slice_equal(a->media, b->media) &&
-           a->has_faults == b->has_faults && yk_faults_equal(a->faults, b->faults) &&
-           a->has_evidence == b->has_evidence && yk_slice_equal(a->evidence, b->evidence) &&
-           yk_traits_equal(&a->traits, &b->traits) && a->listed == b->listed &&
-           a->is_partial == b->is_partial && yk_slice_equal(a->alias, b->alias) &&
+           yk_faults_equal(a->faults, b->faults) && a->has_evidence == b->has_evidence &&
+           yk_slice_equal(a->evidence, b->evidence) && yk_traits_equal(&a->traits, &b->traits) &&
+           a->listed == b->listed && a->is_partial == b->is_partial &&
+           yk_slice_equal(a->alias, b->alias) &&
            (yk_settings_newer(&a->settings, &b->settings) |
             yk_settings_newer(&b->settings, &a->settings)) == 0;
 }

@@ -405,7 +405,7 @@ def test_a_producer_checks_its_encoder_and_sets_nothing(lab):
           'encoder "3G TX", channel 7 (239.92.0.7), status "Streaming Video"', "evidence")
     mark = observer.mark()
     box.status = "No Video from Source"
-    observer.wait("its health", "ann", "enc", lambda b: (b["state"], b["faults"]) == ("error", ["no-signal"]), mark)
+    observer.wait("its health", "ann", "enc", lambda b: (b["state"], b.get("faults")) == ("error", ["no-signal"]), mark)
     box.status = "Streaming Video"
     box.turn(12)
     wait_error(enc, "sends on channel 12")

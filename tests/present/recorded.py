@@ -103,7 +103,7 @@ def test_the_source_stays_healthy_while_the_server_restarts(lab):
     meeting.wait_idle()
     case.equal(
         {
-            (body["state"], *body["faults"], *body["warnings"])
+            (body["state"], *body.get("faults", ()), *body["warnings"])
             for body in (heard.frame["body"] for heard in observer.select("ann", "laptop"))
         },
         {("active", "off-hours", "no-presenter")},
@@ -121,7 +121,7 @@ def test_a_laptop_that_stops_sending_is_named_as_the_cause(lab):
         meeting.wait_healthy("tv")
         anna.halt()
         meeting.wait_idle()
-    faults = [fault for heard in observer.select("ann", "laptop") for fault in heard.frame["body"]["faults"]]
+    faults = [fault for heard in observer.select("ann", "laptop") for fault in heard.frame["body"].get("faults", ())]
     case.equal(set(faults) - {"off-hours"}, {"presenter-stalled"}, "the source's faults")
     case.true("no picture arrives from the laptop" in meeting.source.process.log(), "the agent's log")
 

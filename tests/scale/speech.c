@@ -118,7 +118,7 @@ void say_announcement(struct site *site, const struct host *host)
     ann->state = puppet->active ? YK_STATE_ACTIVE : YK_STATE_PENDING;
     ann->has_err = waits;
     ann->err = yk_slice_of(waits ? complaint(site, host) : "");
-    ann->has_evidence = ann->has_faults = puppet->active;
+    ann->has_evidence = puppet->active;
     ann->evidence = yk_slice_of(
         puppet->active ? site_evidence(host->consumer ? host->producer : host->number) : "");
     if (host->consumer) {

@@ -52,7 +52,9 @@ class Venue:
     def wait_fallback(self, fault: str) -> float:
         """Returns when its first picture came."""
         start: float = self.eye.wait("blue")
-        self.wait(f"on fallback, with {fault}", lambda body: body.get("showing") == "blue" and fault in body["faults"])
+        self.wait(
+            f"on fallback, with {fault}", lambda body: body.get("showing") == "blue" and fault in body.get("faults", ())
+        )
         self.eye.wait_moving()
         self.eye.wait_ink(lambda ink: ink == 0)
         return start
@@ -183,7 +185,7 @@ def test_packets_without_video_keep_the_fallback_and_the_fault(lab: Lab) -> None
     venue.eye.wait_moving()
     case.within(venue.longest_freeze(start), 4, "the trial")
     case.equal(
-        {(body["state"], body.get("showing"), "no-video" in body["faults"]) for body in venue.announced(mark)},
+        {(body["state"], body.get("showing"), "no-video" in body.get("faults", ())) for body in venue.announced(mark)},
         {("pending", "blue", True)},
         "announcements during the trial",
     )
@@ -202,13 +204,13 @@ def test_a_fallback_that_is_dead_removed_or_unsuitable_leaves_the_notice(lab: La
     case.pair(venue.decoder, ID, "red")
     blue.process.kill()
     red.process.kill()
-    venue.wait("both are reported", lambda body: {"no-stream", "fallback-failed"} <= set(body["faults"]))
+    venue.wait("both are reported", lambda body: {"no-stream", "fallback-failed"} <= set(body.get("faults", ())))
     case.true(not any("showing" in body for body in venue.announced()), "a dead fallback is not announced")
     venue.eye.wait_ink(lambda ink: ink > LETTERS)
 
     blue.start()
     venue.wait_fallback("no-stream")
-    venue.wait("the warning has gone", lambda body: "fallback-failed" not in body["faults"])
+    venue.wait("the warning has gone", lambda body: "fallback-failed" not in body.get("faults", ()))
     shown = time.monotonic()
     case.pair(venue.decoder, ID, "red", wait="applied")  # the same source again: the attach is retried at once
     venue.eye.wait_moving()
@@ -223,5 +225,5 @@ def test_a_fallback_that_is_dead_removed_or_unsuitable_leaves_the_notice(lab: La
     venue.desk.send("evt", {"event": "set", "detail": {"screen": ID, "settings": {"fallback": [2**52, "channel"]}}})
     venue.wait(
         "a warning before the fallback is needed",
-        lambda body: body["state"] == "active" and "fallback-failed" in body["faults"],
+        lambda body: body["state"] == "active" and "fallback-failed" in body.get("faults", ()),
     )

@@ -85,7 +85,7 @@ def test_a_resting_screen_reports_a_dead_source_and_rests_on_its_fallback(lab: L
     case.pair(venue.decoder, ID, "red")
     wait_resting(venue.screen)
     red.process.kill()
-    venue.wait("on fallback", lambda body: body.get("showing") == "blue" and "no-stream" in body["faults"])
+    venue.wait("on fallback", lambda body: body.get("showing") == "blue" and "no-stream" in body.get("faults", ()))
     wait_resting(venue.screen)
 
     count = len(keys.times)

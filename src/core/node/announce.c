@@ -109,7 +109,7 @@ static void drop(struct yk_ann *ann, enum optional what)
         ann->traits.decodes = 0;
         ann->traits.system = (struct yk_id){0};
     } else if (what == FAULTS) {
-        ann->has_faults = false;
+        ann->faults = YK_NO_FAULTS;
     } else {
         ann->traits.is_private = false;
     }
@@ -143,7 +143,6 @@ static void shorten(struct yk_frame *frame, struct yk_extras *extras,
     struct yk_ann *ann = &frame->as.ann;
 
     ann->has_evidence = false;
-    ann->has_faults = yk_faults_any(ann->faults) || ann->has_err;
     if (!fits(frame, outbox) && (ann->listed & (ann->listed - 1)) != 0) {
         list_in_turns(frame, extras, outbox);
     }
@@ -173,8 +172,6 @@ bool yk_announce(struct yk_outbox *outbox, const struct yk_node_options *options
     ann->err = (struct yk_slice){status->err, status->err_size};
     ann->has_evidence = status->evidence_size > 0;
     ann->evidence = (struct yk_slice){status->evidence, status->evidence_size};
-    /* An empty list tells receivers not to interpret the text. */
-    ann->has_faults = yk_faults_any(status->faults) || status->err_size + status->evidence_size > 0;
     ann->faults = status->faults;
     ann->alias = extras->alias;
     ann->traits = extras->traits;

@@ -246,20 +246,19 @@ static void read_evidence(struct yk_decoder *decoder, size_t status, struct yk_a
 }
 
 /* Optional too: anything but an array counts as absent. */
-static bool read_codes(const struct yk_decoder *decoder, size_t array, bool are_warnings,
+static void read_codes(const struct yk_decoder *decoder, size_t array, bool are_warnings,
                        yk_faults *faults)
 {
     const struct yk_json_token *tokens = decoder->json.tokens;
 
     if (!is(decoder, array, YK_JSON_ARRAY)) {
-        return false;
+        return;
     }
     for (size_t code = array + 1; code < tokens[array].next; code = tokens[code].next) {
         struct yk_slice text = word(decoder, code);
 
         yk_faults_add(faults, are_warnings ? yk_warning_parse(text) : yk_fault_parse(text));
     }
-    return true;
 }
 
 static bool name_fits(struct yk_slice name)
@@ -399,7 +398,7 @@ bool yk_ann_read(struct yk_decoder *decoder, size_t object, struct yk_ann *ann)
         return false;
     }
     read_evidence(decoder, members[ANN_STATUS], ann);
-    ann->has_faults = read_codes(decoder, members[ANN_FAULTS], false, &ann->faults);
+    read_codes(decoder, members[ANN_FAULTS], false, &ann->faults);
     read_codes(decoder, members[ANN_WARNINGS], true, &ann->faults);
     ann->wants_key_frame =
         ann->role == YK_ROLE_CONSUMER && is(decoder, members[ANN_KEY_FRAME], YK_JSON_TRUE);

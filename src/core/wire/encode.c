@@ -138,7 +138,7 @@ void yk_ann_write(struct yk_json_writer *writer, const struct yk_ann *ann)
     } else {
         write_null(writer, "err");
     }
-    if (ann->has_faults) {
+    if (yk_faults_any(faults)) {
         yk_faults_write(writer, "faults", faults);
     }
     if (ann->wants_key_frame) {
@@ -176,7 +176,7 @@ void yk_ann_write(struct yk_json_writer *writer, const struct yk_ann *ann)
         yk_json_unsigned(writer, ann->traits.volume);
     }
     write_mac(writer, "wake", ann->traits.wake);
-    if (ann->has_faults && yk_faults_any(warnings)) {
+    if (yk_faults_any(warnings)) {
         yk_faults_write(writer, "warnings", warnings);
     }
 }

@@ -24,7 +24,6 @@ struct yk_ann {
     struct yk_slice media;     /* only for producers: a JSON object; size 0: null */
     bool has_evidence;         /* driver_status is present and valid */
     struct yk_slice evidence;  /* driver_status.detail */
-    bool has_faults;           /* the sender reports codes, so its texts are only for people */
     yk_faults faults;
     bool wants_key_frame; /* only for consumers: loss has damaged the picture */
     struct yk_traits traits;

@@ -63,7 +63,6 @@ static void parse_location(struct yk_address *address, const json_t *object)
 
 static void parse_faults(struct yk_ann *ann, const json_t *codes)
 {
-    ann->has_faults = json_is_array(codes);
     for (size_t i = 0; i < json_array_size(codes); i++) {
         yk_faults_add(&ann->faults, yk_fault_parse(text_of(json_array_get(codes, i))));
     }

@@ -318,8 +318,7 @@ START_TEST(the_alias_of_a_replaced_source_is_ambiguous)
     cli_hear(&rig, old);
     find("Satellite");
     expect("sat", true);
-    old.as.ann.has_faults = true; /* an appliance's agent outlives it */
-    old.as.ann.faults = YK_FAULTS(YK_FAULT_DEVICE_OFFLINE);
+    old.as.ann.faults = YK_FAULTS(YK_FAULT_DEVICE_OFFLINE); /* an appliance's agent outlives it */
     cli_hear(&rig, old);
     find("Satellite");
     ck_assert_int_eq(found.match, YK_MATCH_AMBIGUOUS);

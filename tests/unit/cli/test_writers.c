@@ -503,7 +503,6 @@ static void hear_desk(const char *media, const char *error, enum yk_state state,
     source.as.ann.has_err = error != NULL;
     source.as.ann.err = yk_slice_of(error != NULL ? error : "");
     port.as.ann.kind = YK_KIND_USB;
-    port.as.ann.has_faults = true;
     port.as.ann.faults = YK_FAULTS(fault);
     cli_rig_fini(&rig); /* of an earlier call */
     cli_rig_init(&rig);

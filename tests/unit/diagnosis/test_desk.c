@@ -15,7 +15,6 @@ static void hear_port_of(const char *id, const char *source, enum yk_state state
     struct yk_frame frame = cli_consumer(id, "", state, source, 1, "op");
 
     frame.as.ann.kind = YK_KIND_USB;
-    frame.as.ann.has_faults = true;
     frame.as.ann.faults = YK_FAULTS(fault);
     cli_hear(&rig, frame);
 }
@@ -149,7 +148,7 @@ START_TEST(why_has_the_warnings_of_both_input_nodes)
     struct yk_frame input = cli_producer("a-input", "", YK_KIND_USB, INPUT_MEDIA(1));
 
     begin();
-    input.as.ann.has_faults = input.as.ann.has_evidence = true;
+    input.as.ann.has_evidence = true;
     input.as.ann.faults = YK_FAULTS(YK_FAULT_POINTER_UNSUPPORTED);
     input.as.ann.evidence = yk_slice_of("Pad");
     cli_hear(&rig, input);

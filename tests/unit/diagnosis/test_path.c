@@ -376,7 +376,6 @@ START_TEST(a_reported_fault_is_never_whole)
     struct yk_frame frame = cli_consumer("dec", "Screen", YK_STATE_ACTIVE, "enc", 3, "op-1");
 
     begin();
-    frame.as.ann.has_faults = true;
     frame.as.ann.faults = YK_FAULTS(YK_FAULT_PACKET_LOSS);
     cli_hear(&rig, frame);
     expect_broken("picture", yk_fault_info(YK_FAULT_PACKET_LOSS)->detail);
@@ -407,7 +406,7 @@ START_TEST(a_source_warning_is_shown_and_breaks_nothing)
     const char *warning = "";
 
     begin();
-    frame.as.ann.has_faults = frame.as.ann.has_evidence = true;
+    frame.as.ann.has_evidence = true;
     frame.as.ann.faults = YK_FAULTS(YK_FAULT_FILE_SKIPPED);
     frame.as.ann.evidence = yk_slice_of("skipped bad.mp4");
     cli_hear(&rig, frame);

@@ -43,7 +43,6 @@ static struct yk_frame saying(struct yk_frame frame, enum yk_state state, const 
 
 static void report(struct yk_frame frame, enum yk_fault fault)
 {
-    frame.as.ann.has_faults = true;
     frame.as.ann.faults = YK_FAULTS(fault);
     cli_hear(&rig, frame);
 }

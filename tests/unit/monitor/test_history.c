@@ -102,7 +102,6 @@ static void start_on(uint8_t host_of_cam, uint8_t host_of_tv)
                           .kind = YK_KIND_HDMI,
                           .name = yk_slice_of("cam"),
                           .state = YK_STATE_ACTIVE,
-                          .has_faults = true,
                           .media = yk_slice_of("{\"group\":\"239.10.0.5\",\"port\":5004}")};
     tv = cam;
     tv.role = YK_ROLE_CONSUMER;

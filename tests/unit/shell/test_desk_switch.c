@@ -66,7 +66,6 @@ static struct yk_frame announcement(size_t which)
     ann->kind = which < DESKS ? YK_KIND_HDMI : YK_KIND_USB;
     ann->pairing = nodes[which].pairing;
     ann->traits.showing = nodes[which].fallback;
-    ann->has_faults = true;
     for (size_t i = 0; i < DESKS; i++) {
         if (desks[i].is_off && strcmp(ann->pairing.producer.text, input_ids[i]) == 0) {
             ann->faults = YK_FAULTS(YK_FAULT_SOURCE_UNREACHABLE);

@@ -305,7 +305,6 @@ static void active_screen(const char *id, enum yk_fault fault, struct yk_traits 
                    .kind = YK_KIND_HDMI,
                    .state = YK_STATE_ACTIVE,
                    .pairing = {.producer = {5, "enc-1"}, .version = {1, {1, "a"}}},
-                   .has_faults = true,
                    .faults = YK_FAULTS(fault),
                    .traits = traits}};
 

@@ -28,7 +28,7 @@ static const char *parts(size_t err_size)
     snprintf(letters, sizeof letters, "%s%s%s%s%s%s%s%s", traits->device[0] != '\0' ? "d" : "",
              traits->display != YK_DISPLAY_NONE ? "t" : "", traits->address.prefix != 0 ? "a" : "",
              traits->showing.size > 0 ? "s" : "", rig.last.err.size == err_size ? "E" : "",
-             traits->decodes != 0 ? "c" : "", rig.last.has_faults ? "f" : "",
+             traits->decodes != 0 ? "c" : "", yk_faults_any(rig.last.faults) ? "f" : "",
              traits->is_private ? "p" : "");
     return letters;
 }
@@ -71,8 +71,9 @@ static bool announce_source(int size, yk_faults faults)
 
 START_TEST(a_source_drops_evidence_then_error_text_then_what_others_act_on)
 {
-    /* An empty list of faults counts too: it tells receivers not to interpret the text. */
-    const yk_faults faults[] = {YK_FAULTS(YK_FAULT_DEVICE_OFFLINE), YK_NO_FAULTS};
+    /* One code is sent in `faults`, and the other in `warnings`. */
+    const yk_faults faults[] = {YK_FAULTS(YK_FAULT_DEVICE_OFFLINE),
+                                YK_FAULTS(YK_FAULT_TUNER_FAILED)};
 
     for (size_t i = 0; i < sizeof faults / sizeof *faults; i++) {
         char history[128] = "";
@@ -100,6 +101,7 @@ START_TEST(a_screen_drops_its_fallback_before_the_error_text_is_cut)
         rig_start(&rig);
         rig_traits(&rig, &all_traits, YK_NO_FAULTS);
         rig_hear_producer(&rig, rig.disk.pairing.producer.text, YK_KIND_HDMI, MEDIA_5);
+        rig.faults = YK_FAULTS(YK_FAULT_NO_STREAM);
         rig_report(&rig, YK_REPORT_ERROR, err);
         rig_pass(&rig, YK_SECOND / 2);
         record_parts(history, strlen(err));

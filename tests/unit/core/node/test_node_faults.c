@@ -95,7 +95,6 @@ START_TEST(a_new_warning_is_announced_outside_faults)
         .as.ann = {.role = YK_ROLE_PRODUCER,
                    .kind = YK_KIND_HDMI,
                    .state = YK_STATE_ACTIVE,
-                   .has_faults = true,
                    .faults = YK_FAULTS(YK_FAULT_FILE_SKIPPED, YK_FAULT_UNKNOWN_WARNING)}};
     char text[YK_FRAME_MAX + 1];
 
@@ -106,6 +105,10 @@ START_TEST(a_new_warning_is_announced_outside_faults)
     frame.as.ann.faults = YK_FAULTS(YK_FAULT_FILE_SKIPPED);
     text[yk_frame_encode(&frame, &open_mode, (uint8_t *)text)] = '\0';
     ck_assert_ptr_null(strstr(text, "warnings"));
+    frame.as.ann.faults = YK_FAULTS(YK_FAULT_UNKNOWN_WARNING);
+    text[yk_frame_encode(&frame, &open_mode, (uint8_t *)text)] = '\0';
+    ck_assert_ptr_nonnull(strstr(text, "\"warnings\":[\"unknown-warning\"]"));
+    ck_assert_ptr_null(strstr(text, "faults"));
 }
 END_TEST
 
@@ -153,7 +156,7 @@ START_TEST(a_new_cause_of_a_failure_does_not_wait_for_the_retry)
 END_TEST
 
 /* Returns the codes of a failed producer whose media leave `room` bytes in a frame. */
-static yk_faults announced_with_room(int room)
+static yk_faults announced_with_room(int room, yk_faults faults)
 {
     char media[2 * YK_FRAME_MAX];
     size_t over;
@@ -166,7 +169,7 @@ static yk_faults announced_with_room(int room)
     snprintf(media, sizeof media, "{\"x\":\"%*s\"}", YK_FRAME_MAX - (int)over - room, "");
     rig.options.media = yk_slice_of(media);
     rig_start(&rig);
-    rig.faults = YK_FAULTS(YK_FAULT_DEVICE_OFFLINE);
+    rig.faults = faults;
     rig_report(&rig, YK_REPORT_ERROR, "a text that is longer than the room that the media leave");
     rig_pass(&rig, 3 * YK_SECOND);
     rig_expect_has(&rig, "ann error");
@@ -177,8 +180,14 @@ static yk_faults announced_with_room(int room)
 
 START_TEST(a_full_frame_loses_text_first_and_codes_last)
 {
-    ck_assert(yk_faults_equal(announced_with_room(30), YK_FAULTS(YK_FAULT_DEVICE_OFFLINE)));
-    ck_assert(yk_faults_equal(announced_with_room(0), YK_NO_FAULTS));
+    const yk_faults fault = YK_FAULTS(YK_FAULT_DEVICE_OFFLINE);
+    const yk_faults with_warning = YK_FAULTS(YK_FAULT_DEVICE_OFFLINE, YK_FAULT_TUNER_FAILED);
+
+    ck_assert(yk_faults_equal(announced_with_room(30, fault), fault));
+    ck_assert(yk_faults_equal(announced_with_room(0, fault), YK_NO_FAULTS));
+    /* A warning goes with the faults, although it would fit alone. */
+    ck_assert(yk_faults_equal(announced_with_room(60, with_warning), with_warning));
+    ck_assert(yk_faults_equal(announced_with_room(30, with_warning), YK_NO_FAULTS));
 }
 END_TEST
 

@@ -195,7 +195,7 @@ START_TEST(the_fullest_screen_announces_every_setting_in_turn)
     for (int i = 0; i < 12 * YK_SETTING_END; i++) {
         rig_damage(&rig);
         rig_pass(&rig, YK_SECOND / 4);
-        ck_assert(rig.last.traits.can == OF_SCREENS && rig.last.has_faults);
+        ck_assert(rig.last.traits.can == OF_SCREENS && yk_faults_any(rig.last.faults));
         yk_settings_merge(&heard, &rig.last.settings);
         rig_forget(&rig);
     }
