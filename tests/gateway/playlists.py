@@ -50,7 +50,6 @@ def test_each_change_of_parameter_sets_brings_one_header(lab: Lab) -> None:
                 [True, True],
                 "the header has the keyframe's SPS and PPS",
             )
-        if kind in "KH":
             times.append(value)
         if len(headers) > 2 * len(COLOURS):
             break
