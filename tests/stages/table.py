@@ -20,7 +20,7 @@ SIM = (
     "src/shell/filter.* tests/sim/* tests/unit/control_rig.*"
 )
 INSTALLED = "debian/* systemd/* completions/*"
-UPGRADE = f"{CODE} {RIGS} {INSTALLED} image/* tests/upgrade/*"
+UPGRADE = f"{CODE} {RIGS} {INSTALLED} examples/container/compose.yaml image/* tests/upgrade/*"
 DEMO = f"{CODE} tests/lib/* tools/demo*"
 LINTED = "* !*.md !*.css !*.png !*.svg !docs/man/*"
 SAN = "SAN=address,undefined"
