@@ -128,7 +128,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         FUZZ_CHECK(strncmp(why.text, "request: ", 9) == 0, "a refusal names its place");
     }
     yk_box_request_clear(&request);
-    rewind(in);
+    FUZZ_CHECK(fseek(in, 0, SEEK_SET) == 0, "the input can be read again");
     if (yk_box_reply_receive(in, YK_BOX_THUMBNAIL, &reply)) {
         check_reply(&reply);
     }

@@ -26,7 +26,7 @@ static void close_block(struct yk_packer *packer)
     block->repair_count = (uint8_t)count;
     yk_erasure_encode(block, &packer->symbols);
     repair.block = *block;
-    for (repair.index = 0; repair.index < count; repair.index++) {
+    for (repair.index = 0; repair.index < block->repair_count; repair.index++) {
         memcpy(repair.symbol, packer->symbols.bytes[block->media_count + repair.index],
                YK_SYMBOL_SIZE(block->packets));
         yk_repair_write(datagram, &repair);

@@ -142,7 +142,8 @@ char *yk_sheet_text_read(const char *path, struct yk_refusal *why)
 {
     const char *file = yk_sheet_name(path);
     uint8_t *data = yk_array_new(YK_SHEET_BYTES_MAX, 1);
-    FILE *stream = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
+    bool is_piped = strcmp(path, "-") == 0;
+    FILE *stream = is_piped ? stdin : fopen(path, "re");
     size_t size = stream != NULL ? fread(data, 1, YK_SHEET_BYTES_MAX + 1, stream) : 0;
     char *text = NULL;
 
@@ -155,7 +156,7 @@ char *yk_sheet_text_read(const char *path, struct yk_refusal *why)
     } else {
         text = yk_sheet_text_decode((struct yk_slice){data, size}, file, why);
     }
-    if (stream != NULL && stream != stdin) {
+    if (stream != NULL && !is_piped) {
         fclose(stream);
     }
     free(data);

@@ -21,8 +21,8 @@ static struct yk_id owner_id(const struct yk_control *control, const struct yk_d
     return (owner != NULL ? owner : node)->entry.id;
 }
 
-static bool gets(const struct yk_control *control, const struct yk_device *port,
-                 const struct yk_device *source)
+static bool receives(const struct yk_control *control, const struct yk_device *port,
+                     const struct yk_device *source)
 {
     return port != NULL && yk_id_equal(&yk_route_goal(control, port)->source, &source->entry.id);
 }
@@ -31,7 +31,7 @@ static struct yk_device *find_port(const struct yk_control *control, const struc
 {
     struct yk_device *port = yk_table_oldest(&control->devices);
 
-    while (port != NULL && (port->kind != YK_KIND_USB || !gets(control, port, source))) {
+    while (port != NULL && (port->kind != YK_KIND_USB || !receives(control, port, source))) {
         port = yk_table_next(&control->devices, port);
     }
     return port;
@@ -44,7 +44,7 @@ static struct yk_desk state_from_records(struct yk_control *control, const struc
     const struct yk_device *shown = yk_desk_part(
         control, yk_device_find(control, screen->position.source.text), yk_usb_class_of(source));
     const struct yk_device *port =
-        gets(control, shown, source) ? shown : find_port(control, source);
+        receives(control, shown, source) ? shown : find_port(control, source);
     const struct yk_device *obstacle =
         shown != NULL ? yk_desk_obstacle(control, screen, shown) : NULL;
     struct yk_desk desk = {.state = YK_DESK_NO_KEYBOARD,
