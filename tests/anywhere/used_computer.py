@@ -9,6 +9,7 @@ import machine
 import manual
 import readme_agents
 import viewer
+from debian import host_apt_options
 from elsewhere import LIMIT_S, copy_checkout
 from lab import outside
 from servers import ffmpeg
@@ -19,10 +20,13 @@ OWN_PACKAGES = "systemd,sudo,passwd,jackd2,libcurl4-gnutls-dev,libsrt-openssl-de
 LIST_PACKAGES = r"dpkg-query -W -f '${db:Status-Status} ${Package}\n' | grep ^installed"
 CTRL_C, INTERRUPTED = "\x03", 130
 
-# Only apt's downloads leave the lab's network. A user namespace may mount a /proc only if a whole one is visible.
+# Only apt's downloads leave the lab's network, also those of the user, who gets the compiler without sudo.
+# A user namespace may mount a /proc only if a whole one is visible.
 SET_UP = r"""
 touch /run/outside && mount --bind /proc/self/ns/net /run/outside
-printf '#!/bin/sh\nexec nsenter --net=/run/outside /usr/lib/apt/methods/http\n' >/opt/http && chmod 755 /opt/http
+install -m 4755 /usr/bin/nsenter /opt
+printf '#!/bin/sh\nexec /opt/nsenter --net=/run/outside -S $(id -u) -G $(id -g) /usr/lib/apt/methods/http\n' >/opt/http
+chmod 755 /opt/http
 echo 'Dir::Bin::Methods::http "/opt/http";' >/etc/apt/apt.conf.d/outside
 mkdir -m 700 /run/whole && mkdir /run/whole/proc && mount -t proc proc /run/whole/proc
 mount --bind /run/whole/proc/sys/net /proc/sys/net
@@ -39,7 +43,7 @@ class UsersTerminal(Terminal):
 
 def boot(lab):
     root = lab.dir / "debian"
-    machine.make_debian(root, f"--include={OWN_PACKAGES}")
+    machine.make_debian(root, f"--include={OWN_PACKAGES}", *host_apt_options())
     (root / machine.PACKAGES).mkdir()
     copy_checkout(clone := root / "home/user/yoke")
     ffmpeg("-f lavfi -i color=red:320x180 -t 2", clone / "promo.mp4")

@@ -2,10 +2,18 @@
 
 import os
 import platform
+import subprocess
 
 RELEASES = {12: "bookworm", 13: "trixie"}
 # Packages that are built here install only on the same release.
 HOST_RELEASE = 12 if platform.freedesktop_os_release().get("VERSION_CODENAME") == RELEASES[12] else 13
+
+
+def host_apt_options() -> list[str]:
+    """How this host's apt reaches an archive, and whether it accepts an old copy of one, as options of mmdebstrap."""
+    names = [f"Acquire::{name}" for name in ("http", "https", "Check-Date", "Check-Valid-Until")]
+    settings = subprocess.check_output(["apt-config", "dump", "--no-empty", *names], text=True)
+    return [f"--aptopt={setting}" for setting in settings.splitlines()]
 
 
 def mmdebstrap(root, variant, *options, release=HOST_RELEASE):
