@@ -235,9 +235,8 @@ START_TEST(repeated_content_is_not_a_duplicate)
         for (size_t i = 16; i < PACKETS; i++) {
             memcpy(packets[i], packets[i % 16], YK_TS_SIZE);
         }
-        for (size_t at = 0; at < sizeof packets; at += size) {
-            send_bytes((const uint8_t *)packets + at,
-                       sizeof packets - at < size ? sizeof packets - at : size, 0);
+        for (size_t at = 0, total = sizeof packets; at < total; at += size) {
+            send_bytes((const uint8_t *)packets + at, total - at < size ? total - at : size, 0);
         }
         assert_intact(0);
     }

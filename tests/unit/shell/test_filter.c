@@ -61,7 +61,7 @@ static bool passes(struct member *member, const char *origin, struct yk_frame fr
     return true;
 }
 
-static bool gets(struct member *member, const char *origin, struct yk_frame frame)
+static bool receives(struct member *member, const char *origin, struct yk_frame frame)
 {
     return passes(member, origin, frame, YK_DROP_NONE);
 }
@@ -106,15 +106,15 @@ static struct yk_frame event(enum yk_event kind, const char *detail)
 START_TEST(a_consumer_hears_only_its_source_and_its_fallback)
 {
     init();
-    ck_assert(!gets(&tv, "cam", producer()));
-    ck_assert(!gets(&tv, "cam", BYE));
-    ck_assert(!gets(&tv, "bar", consumer("sky", "")));
+    ck_assert(!receives(&tv, "cam", producer()));
+    ck_assert(!receives(&tv, "cam", BYE));
+    ck_assert(!receives(&tv, "bar", consumer("sky", "")));
     tv.node.source = id_of("bar");
     tv.node.fallback = id_of("cam");
-    ck_assert(gets(&tv, "bar", consumer("sky", ""))); /* it must learn that this is no source */
-    ck_assert(gets(&tv, "cam", producer()));
-    ck_assert(gets(&tv, "cam", BYE));
-    ck_assert(gets(&sky, "cam", producer()));
+    ck_assert(receives(&tv, "bar", consumer("sky", ""))); /* it must learn that this is no source */
+    ck_assert(receives(&tv, "cam", producer()));
+    ck_assert(receives(&tv, "cam", BYE));
+    ck_assert(receives(&sky, "cam", producer()));
 }
 END_TEST
 
@@ -123,27 +123,27 @@ START_TEST(an_intent_brings_the_last_announcement_of_its_producer)
     uint8_t announcement[YK_FRAME_MAX];
 
     init();
-    ck_assert(!gets(&tv, "sky", producer()));
+    ck_assert(!receives(&tv, "sky", producer()));
     memcpy(announcement, bytes, sizeof bytes);
-    ck_assert(!gets(&tv, "sky", event(YK_EVENT_MEDIA_UP, "{}")));
+    ck_assert(!receives(&tv, "sky", event(YK_EVENT_MEDIA_UP, "{}")));
     now += YK_LISTEN_TIME;
-    ck_assert(gets(&tv, "sky", intent("tv"))); /* a re-issue by the producer itself */
+    ck_assert(receives(&tv, "sky", intent("tv"))); /* a re-issue by the producer itself */
     ck_assert_ptr_nonnull(introduced);
     ck_assert_mem_eq(introduced->bytes, announcement, introduced->size);
     ck_assert_int_eq(introduced->bytes[introduced->size - 1], '}');
     ck_assert_mem_eq(introduced->from.ip, from.ip, sizeof from.ip);
-    ck_assert(gets(&tv, "sky", producer())); /* even before the pairing is saved */
-    ck_assert(gets(&tv, "op", intent("tv")));
+    ck_assert(receives(&tv, "sky", producer())); /* even before the pairing is saved */
+    ck_assert(receives(&tv, "op", intent("tv")));
     ck_assert_ptr_null(introduced);
 }
 END_TEST
 
 static void assert_not_introduced(void)
 {
-    ck_assert(gets(&tv, "op", intent("tv")));
+    ck_assert(receives(&tv, "op", intent("tv")));
     ck_assert_ptr_null(introduced);
     tv.node.requested = id_of("");
-    ck_assert(!gets(&tv, "sky", producer()));
+    ck_assert(!receives(&tv, "sky", producer()));
 }
 
 START_TEST(an_outdated_announcement_is_never_delivered)
@@ -152,11 +152,11 @@ START_TEST(an_outdated_announcement_is_never_delivered)
     assert_not_introduced();
     now += YK_LISTEN_TIME + 1;
     assert_not_introduced();
-    gets(&tv, "sky", BYE);
+    receives(&tv, "sky", BYE);
     assert_not_introduced();
-    gets(&tv, "sky", consumer("", ""));
+    receives(&tv, "sky", consumer("", ""));
     assert_not_introduced();
-    gets(&tv, "sky", SET("tv"));
+    receives(&tv, "sky", SET("tv"));
     assert_not_introduced();
     yk_filter_forget_frames(&filter);
     assert_not_introduced();
@@ -164,7 +164,7 @@ START_TEST(an_outdated_announcement_is_never_delivered)
         char id[16];
 
         snprintf(id, sizeof id, "cam-%d", i);
-        gets(&tv, id, producer());
+        receives(&tv, id, producer());
     }
     assert_not_introduced();
 }
@@ -182,8 +182,8 @@ START_TEST(the_directory_knows_a_node_for_a_day_after_its_last_announcement)
 {
     init();
     ck_assert_int_eq(look_up("sky").role, YK_ROLE_NONE);
-    gets(&tv, "sky", producer());
-    gets(&tv, "sky", BYE);
+    receives(&tv, "sky", producer());
+    receives(&tv, "sky", BYE);
     yk_filter_forget_frames(&filter);
     now += YK_PEER_FORGET - 1;
     ck_assert(look_up("sky").role == YK_ROLE_PRODUCER && look_up("sky").kind == YK_KIND_HDMI);
@@ -199,27 +199,27 @@ START_TEST(a_new_role_or_kind_reaches_the_nodes_that_know_the_sender)
     init();
     usb.as.ann.kind = YK_KIND_USB;
     tv.node.source = id_of("cam");
-    ck_assert(gets(&tv, "cam", producer()));
+    ck_assert(receives(&tv, "cam", producer()));
     tv.node.source = id_of("");
-    ck_assert(!gets(&tv, "cam", producer()));
-    ck_assert(gets(&tv, "cam", consumer("", "")));
-    ck_assert(gets(&tv, "cam", usb));
-    ck_assert(gets(&tv, "cam", producer()));
-    ck_assert(!gets(&tv, "cam", producer()));
+    ck_assert(!receives(&tv, "cam", producer()));
+    ck_assert(receives(&tv, "cam", consumer("", "")));
+    ck_assert(receives(&tv, "cam", usb));
+    ck_assert(receives(&tv, "cam", producer()));
+    ck_assert(!receives(&tv, "cam", producer()));
 }
 END_TEST
 
 START_TEST(a_producer_hears_its_consumers_until_they_have_left)
 {
     init();
-    ck_assert(!gets(&sky, "bar", consumer("cam", "")));
-    ck_assert(gets(&sky, "bar", consumer("sky", "")));
-    ck_assert(gets(&sky, "bar", BYE));
-    ck_assert(gets(&sky, "bar", consumer("cam", "")));
-    ck_assert(!gets(&sky, "bar", consumer("cam", "")));
-    ck_assert(gets(&sky, "bar", consumer("cam", "sky")));
-    ck_assert(gets(&sky, "bar", consumer("", "")));
-    ck_assert(!gets(&sky, "bar", consumer("", "")));
+    ck_assert(!receives(&sky, "bar", consumer("cam", "")));
+    ck_assert(receives(&sky, "bar", consumer("sky", "")));
+    ck_assert(receives(&sky, "bar", BYE));
+    ck_assert(receives(&sky, "bar", consumer("cam", "")));
+    ck_assert(!receives(&sky, "bar", consumer("cam", "")));
+    ck_assert(receives(&sky, "bar", consumer("cam", "sky")));
+    ck_assert(receives(&sky, "bar", consumer("", "")));
+    ck_assert(!receives(&sky, "bar", consumer("", "")));
 }
 END_TEST
 
@@ -231,7 +231,7 @@ START_TEST(a_node_that_compares_clocks_hears_enough_peers_for_that)
     tv.node.is_comparing_clocks = true;
     for (int i = 0; i <= YK_FILTER_CLOCK_PEERS; i++) {
         snprintf(id, sizeof id, "bar-%d", i);
-        ck_assert_int_eq(gets(&tv, id, consumer("", "")), i < YK_FILTER_CLOCK_PEERS);
+        ck_assert_int_eq(receives(&tv, id, consumer("", "")), i < YK_FILTER_CLOCK_PEERS);
     }
 }
 END_TEST
@@ -239,35 +239,35 @@ END_TEST
 START_TEST(an_intent_reaches_its_consumer_only)
 {
     init();
-    ck_assert(gets(&tv, "op", intent("tv")));
-    ck_assert(!gets(&tv, "op", intent("bar")));
-    ck_assert(!gets(&sky, "op", intent("tv")));
+    ck_assert(receives(&tv, "op", intent("tv")));
+    ck_assert(!receives(&tv, "op", intent("bar")));
+    ck_assert(!receives(&sky, "op", intent("tv")));
 }
 END_TEST
 
 START_TEST(a_setting_reaches_its_target_and_those_who_could_resend_it)
 {
     init();
-    ck_assert(gets(&tv, "op", SET("tv")));
-    ck_assert(!gets(&tv, "op", event(YK_EVENT_SET, "{}")));
-    ck_assert(gets(&tv, "op", event(YK_EVENT_ANNOUNCE, "{\"node\":\"tv\"}")));
-    ck_assert(!gets(&tv, "op", event(YK_EVENT_ANNOUNCE, "{\"node\":\"sky\"}")));
-    ck_assert(gets(&sky, "op", SET("sky")));
-    ck_assert(!gets(&sky, "op", SET("cam")));
-    ck_assert(gets(&sky, "cam", producer()));
-    ck_assert(gets(&sky, "op", SET("cam")));
-    ck_assert(gets(&sky, "op", event(YK_EVENT_REMOVED, "{\"node\":\"cam\"}")));
-    ck_assert(!gets(&sky, "op", event(YK_EVENT_REMOVED, "{\"node\":\"other\"}")));
+    ck_assert(receives(&tv, "op", SET("tv")));
+    ck_assert(!receives(&tv, "op", event(YK_EVENT_SET, "{}")));
+    ck_assert(receives(&tv, "op", event(YK_EVENT_ANNOUNCE, "{\"node\":\"tv\"}")));
+    ck_assert(!receives(&tv, "op", event(YK_EVENT_ANNOUNCE, "{\"node\":\"sky\"}")));
+    ck_assert(receives(&sky, "op", SET("sky")));
+    ck_assert(!receives(&sky, "op", SET("cam")));
+    ck_assert(receives(&sky, "cam", producer()));
+    ck_assert(receives(&sky, "op", SET("cam")));
+    ck_assert(receives(&sky, "op", event(YK_EVENT_REMOVED, "{\"node\":\"cam\"}")));
+    ck_assert(!receives(&sky, "op", event(YK_EVENT_REMOVED, "{\"node\":\"other\"}")));
 }
 END_TEST
 
 START_TEST(of_the_other_events_only_identify_passes)
 {
     init();
-    ck_assert(gets(&tv, "op", event(YK_EVENT_IDENTIFY, "{\"screens\":null,\"seconds\":5}")));
-    ck_assert(!gets(&sky, "op", event(YK_EVENT_IDENTIFY, "{\"screens\":null,\"seconds\":5}")));
-    ck_assert(gets(&tv, "op", intent("tv")));
-    ck_assert(!gets(&tv, "bar", event(YK_EVENT_MEDIA_UP, "{}")));
+    ck_assert(receives(&tv, "op", event(YK_EVENT_IDENTIFY, "{\"screens\":null,\"seconds\":5}")));
+    ck_assert(!receives(&sky, "op", event(YK_EVENT_IDENTIFY, "{\"screens\":null,\"seconds\":5}")));
+    ck_assert(receives(&tv, "op", intent("tv")));
+    ck_assert(!receives(&tv, "bar", event(YK_EVENT_MEDIA_UP, "{}")));
 }
 END_TEST
 
@@ -278,7 +278,7 @@ START_TEST(a_replay_reaches_only_the_node_whose_id_it_has)
     ck_assert(!passes(&tv, "sky", producer(), YK_DROP_STALE));
     ck_assert(!passes(&tv, "op", intent("tv"), YK_DROP_DUP));
     ck_assert(passes(&sky, "sky", producer(), YK_DROP_STALE));
-    ck_assert(gets(&tv, "tv", event(YK_EVENT_MEDIA_UP, "{}")));
+    ck_assert(receives(&tv, "tv", event(YK_EVENT_MEDIA_UP, "{}")));
 }
 END_TEST
 
@@ -305,8 +305,8 @@ START_TEST(an_input_of_a_switcher_reaches_its_screens_but_no_other_source)
     init();
     input.as.ann.traits.system = id_of("bar");
     tv.node.source = id_of("sat");
-    ck_assert(gets(&tv, "sat", input));
-    ck_assert(!gets(&sky, "sat", input));
+    ck_assert(receives(&tv, "sat", input));
+    ck_assert(!receives(&sky, "sat", input));
 }
 END_TEST
 

@@ -35,6 +35,7 @@ static void make_host(const char *script)
     paths = (struct yk_usbip_paths){.devices = devices, .sys = sys, .proc = proc, .dev = dev};
     snprintf(command, sizeof command, "set -e; cd '%s'; rm -rf usb sys proc pci 1-2 v\n%s%s",
              files_path("."), host, script);
+    // NOLINTNEXTLINE(bugprone-command-processor): the script is the test's own
     ck_assert_int_eq(system(command), 0);
 }
 
