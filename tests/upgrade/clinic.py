@@ -40,7 +40,7 @@ def variables_in(path: pathlib.Path) -> dict[str, str]:
 
 def follow_manual(host: Installation, folder: pathlib.Path) -> None:
     """Runs the release's command that writes zone.env."""
-    manual = (BUILD / "tree/docs/install/containers.md").read_text()
+    manual = (BUILD / "tree" / "docs/install/containers.md").read_text()
     host.host.run(["env", "-C", folder, "sh", "-c", re.findall(r"^echo .*>zone\.env$", manual, re.MULTILINE)[0]])
 
 
