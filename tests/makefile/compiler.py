@@ -86,7 +86,15 @@ class Compiler(unittest.TestCase):
         self.expect_refusal(self.make_agent(), f"but cc is GCC {GCC - 1};")
 
     def test_a_target_that_installs_no_packages_also_names_an_old_compiler(self):
-        self.expect_refusal(self.call("make", "install-agent", f"DESTDIR={self.folder}"), f"but cc is GCC {GCC - 1};")
+        done = self.call("make", "install-agent", f"DESTDIR={self.folder}")
+        self.expect_refusal(done, f"but cc is GCC {GCC - 1};")
+        self.assertIn("first run make", done.stderr)
+
+    def test_a_colon_in_the_path_is_named_before_any_download(self):
+        self.root = self.root.rename(self.folder / "a:b")
+        done = self.make_agent()
+        self.expect_refusal(done, f"but cc is GCC {GCC - 1};")
+        self.assertIn("a path without a colon", done.stderr)
 
     def test_a_recent_compiler_is_used_as_it_is(self):
         for macros in (
@@ -105,7 +113,7 @@ class Compiler(unittest.TestCase):
         self.folder.chmod(0o755)
         self.env["YOKE_MIRROR"] = f"file://{self.folder}/mirror"
         done = self.make_agent()
-        self.expect_refusal(done, f"from {self.env['YOKE_MIRROR']};")
+        self.expect_refusal(done, f"from {self.env['YOKE_MIRROR']} ")
         self.assertIn("is not signed", done.stderr)
 
     def test_debian_gets_a_compiler_that_builds_for_its_own_libraries(self):
@@ -128,5 +136,9 @@ class Compiler(unittest.TestCase):
             self.assertEqual(self.output("./sample", "14"), f"{GCC} 42", variant)
             self.assertNotIn("build/gcc", self.output("readelf", "--program-headers", "--dynamic", "sample"), variant)
 
-        self.root = self.root.rename(self.folder / "moved")
-        self.assertIn(f"but cc is GCC {GCC - 1};", self.make_agent("YOKE_INSTALL=0").stderr, "a move is noticed")
+        self.output("make", "build/base/clock.o")
+        self.root = self.root.rename(self.folder / "moved to a longer name than it had before")
+        self.assertIn("first run make", self.call("make", "build/base/file.o").stderr)
+        self.assertEqual(self.make_agent().stderr, "", "a move needs no download")
+        self.output("make", "--always-make", SAMPLE_RULE, "sample", "MORE=-flto")
+        self.assertEqual(self.output("./sample", "2"), f"{GCC} 6")

@@ -138,7 +138,7 @@ class Packages(Host):
         self.assertIn("libnowhere", done.stderr)
 
     def test_a_build_by_another_user_gets_its_remedy(self):
-        for name in ("deps", "deps-check"):
+        for name in ("deps", "deps-check", "deps-compiler", "versions"):
             shutil.copy(ROOT / "tools" / name, self.folder)
         self.env["YOKE_INSTALL"] = "0"
         made = self.write("build/base/clock.d")
