@@ -43,6 +43,7 @@ class Evening:
             [agent.YOKE, "snoop", "--history", "-q", "--http", "9754", "--record", self.capture, *self.options],
             agent.GROUP,
         )
+        self.witness = case.join(lab, lab.host("witness"), "witness", None)
         self.wanted = collections.defaultdict(list)
         self.expect(spare=["online; has no source"], **{"--": ["the history begins"]})
 
@@ -74,8 +75,11 @@ class Evening:
                 f"{node} {what}: found {found[node]}, wanted {wanted}\n{text}",
             )
 
+    def pass_announcements(self, count):
+        self.witness.wait("a quiet time", "ann", "spare", since=self.witness.mark(), count=count)
+
     def end(self):
-        case.join(self.lab, self.lab.host("witness"), "witness", None).wait("a quiet time", "ann", "spare", count=4)
+        self.pass_announcements(4)
         self.snooper.signal(signal.SIGINT)
         equal(self.snooper.wait(), 0, "the exit status")
         live = self.snooper.log()
@@ -147,6 +151,7 @@ def switches_and_a_dead_source(evening):
     evening.yoke("unpair", "right")
     gateway.viewer = {"viewer": "absent"}
     evening.expect(right=["has no source; switched by a command on *"], left=["warning: * [browser-closed]"])
+    evening.pass_announcements(2)  # the recording's next check of the warning may come a second after the live one
     gateway.viewer = {"viewer": "visible"}
     evening.expect(left=["cleared: Browser closed [browser-closed]"])
 
