@@ -1,7 +1,6 @@
 /* yoke-agent: the program that `yoke agent` runs. */
 #include <signal.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/descriptors.h"
 #include "cli/conflict_check.h"
@@ -11,10 +10,10 @@
 
 static struct yk_conflict_check check = {.print = yk_start_print_error};
 
-/* Only for a person: scripts do not wait for the site. */
-static bool admit(const struct yk_config *config, const char *path, struct yk_refusal *why)
+static bool admit(const struct yk_config *config, const char *path, bool is_new,
+                  struct yk_refusal *why)
 {
-    return !isatty(STDERR_FILENO) || yk_conflict_check_admit(&check, config, path, why);
+    return yk_conflict_check_admit(&check, config, path, is_new, why);
 }
 
 static int run(const struct yk_options *options)

@@ -202,8 +202,7 @@ const struct yk_config *yk_node_set_choose_shared(struct yk_node_set *set)
     return chosen;
 }
 
-/* Raises the soft limit as far as it is needed and allowed. */
-static bool check_room(const struct yk_node_set *set, size_t nodes, struct yk_refusal *why)
+bool yk_node_set_check_room(const struct yk_node_set *set, size_t nodes, struct yk_refusal *why)
 {
     rlim_t needed = DESCRIPTORS_SHARED + DESCRIPTORS_PER_NODE * nodes;
     struct rlimit limit;
@@ -242,7 +241,8 @@ static bool check_beside_others(const struct yk_node_set *set, struct yk_node_fi
         }
         count++;
     }
-    return yk_shared_config_check(&set->shared, file->config, why) && check_room(set, count, why);
+    return yk_shared_config_check(&set->shared, file->config, why) &&
+           yk_node_set_check_room(set, count, why);
 }
 
 static bool acquire_state(const struct yk_node_set *set, struct yk_node_file *file,

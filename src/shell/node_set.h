@@ -47,6 +47,9 @@ bool yk_node_set_load_waiting(struct yk_node_set *set);
 /* Adopts the network and key files that most loaded files name, and returns one of those files'
  * configurations; NULL when no file is loaded. */
 const struct yk_config *yk_node_set_choose_shared(struct yk_node_set *set);
+/* False if the agent cannot run this many nodes. For a locked folder, it raises the limit of open
+ * files as far as that is needed and allowed. */
+bool yk_node_set_check_room(const struct yk_node_set *set, size_t nodes, struct yk_refusal *why);
 /* Accepts or refuses each loaded file. An accepted one has its state, and its lease if the folder
  * is locked. */
 void yk_node_set_accept(struct yk_node_set *set, const struct yk_auth *auth);

@@ -214,9 +214,9 @@ int yk_start_commission(const struct yk_start_options *options, const struct yk_
     yk_owner_begin();
     exists = yk_file_is_there(config->state_file);
     yk_owner_end();
-    /* Scripts rely on the status for an existing state file, so that refusal comes first. */
-    if (!exists &&
-        (!yk_config_check_key_choice(config, path, &why) || !options->admit(config, path, &why))) {
+    /* Scripts rely on the status for an existing state file, even if the node has no key. */
+    if ((!exists && !yk_config_check_key_choice(config, path, &why)) ||
+        !options->admit(config, path, !exists, &why)) {
         return refuse(&why);
     }
     yk_owner_begin();

@@ -10,8 +10,10 @@ struct yk_start_options {
     bool check, commission;
     bool device;                 /* the check also queries the device */
     enum yk_log_level log_level; /* 0: as configured */
-    /* Asked before each node is commissioned. False and `why` refuse the node. */
-    bool (*admit)(const struct yk_config *config, const char *path, struct yk_refusal *why);
+    /* Asked about each node to commission. One that is not new has a state file, but may be on a
+     * copied disk. False and `why` refuse the node. */
+    bool (*admit)(const struct yk_config *config, const char *path, bool is_new,
+                  struct yk_refusal *why);
 };
 
 /* Does what the options ask and returns the exit status. Refusals and warnings go to standard

@@ -74,22 +74,39 @@ static int check(struct yk_node_set *set, const struct yk_auth *auth, bool asks_
     return status;
 }
 
-/* Existing state files stay as they are, so this can be repeated after adding files. */
+/* An existing state file is no error, so that this can be repeated after adding files. */
+static int commission_file(const struct yk_node_file *file, const struct yk_start_options *options)
+{
+    struct yk_refusal why;
+    bool is_new;
+
+    yk_owner_begin();
+    is_new = !yk_file_is_there(file->config->state_file);
+    yk_owner_end();
+    if (is_new) {
+        return yk_start_commission(options, file->config, file->path);
+    }
+    return options->admit(file->config, file->path, false, &why) ? YK_EXIT_OK : refuse(&why);
+}
+
 static int commission(const struct yk_node_set *set, const struct yk_start_options *options)
 {
     int status = print_refused(set);
+    struct yk_refusal why;
+    size_t count = 0;
 
     for (const struct yk_node_file *file = set->files; file != NULL; file = file->next) {
-        bool is_new;
+        count += file->phase == YK_NODE_FILE_LOADED;
+    }
+    if (!yk_node_set_check_room(set, count, &why)) {
+        yk_config_refuse_in(set->folder, &why);
+        return refuse(&why);
+    }
+    for (const struct yk_node_file *file = set->files; file != NULL; file = file->next) {
+        int result =
+            file->phase == YK_NODE_FILE_LOADED ? commission_file(file, options) : YK_EXIT_OK;
 
-        yk_owner_begin();
-        is_new = file->phase == YK_NODE_FILE_LOADED && !yk_file_is_there(file->config->state_file);
-        yk_owner_end();
-        if (is_new) {
-            int result = yk_start_commission(options, file->config, file->path);
-
-            status = status != YK_EXIT_OK ? status : result;
-        }
+        status = status != YK_EXIT_OK ? status : result;
     }
     return status;
 }

@@ -9,6 +9,8 @@ from case import equal, exits, true
 from lab import command
 from node_folder import Folder
 
+UNCHECKED = "not checked against the site: standard error is not a terminal"
+
 
 def commission(host, path, status, *words):
     """In a terminal. Returns what it has printed."""
@@ -49,14 +51,29 @@ def test_a_cloned_configuration_is_refused_and_nothing_is_sent(lab):
         "choose another stream",
     )
     other = case.encoder(lab, "enc-3", media={**case.MEDIA, "group": "239.10.0.6"}, start=False)
-    admitted(other, "2 nodes heard; the ID and the stream are free")
-    admitted(case.decoder(lab, "dec-2", start=False), "2 nodes heard; the ID is free")
+    admitted(other, "2 nodes heard; the ID and the stream were not heard elsewhere")
+    admitted(case.decoder(lab, "dec-2", start=False), "2 nodes heard; the ID was not heard elsewhere")
     observer.catch_up()
     equal({heard.frame["origin"] for heard in observer.select()} - {"observer"}, {"enc", "dec"}, "the senders")
 
-    said = exits(case.run_agent(clone, "--commission"), 0, "a script").err
-    true("heard" not in said and "not checked" not in said, f"a script does not listen: {said}")
-    commission(clone.host, clone.config_file, 73, "exists")
+    for status in (0, 73):
+        said = exits(case.run_agent(clone, "--commission"), status, "a script").err
+        true("heard" not in said and said.count(UNCHECKED) == 1, f"a script does not listen: {said}")
+
+
+def test_a_copied_disk_is_told_who_has_its_id(lab):
+    dec = case.decoder(lab)
+    said = commission(dec.host, dec.config_file, 73, "already exists; start the agent", "not heard elsewhere")
+    true("warning" not in said, f"a node is no conflict with itself: {said}")
+
+    clone = copy_of(lab, dec, "clone").commission()
+    saved, conflict = clone.state_file.read_bytes(), f"dec: node already exists at {dec.host.address}"
+    true("start the agent" not in commission(clone.host, clone.config_file, 78, conflict), "the advice")
+    equal(clone.state_file.read_bytes(), saved, "the state")
+
+    clone.start()  # as a copied disk does at boot
+    commission(clone.host, clone.config_file, 78, conflict)
+    commission(dec.host, dec.config_file, 78, f"dec: node already exists at {clone.host.address}")
 
 
 def test_another_program_of_a_multiplex_is_no_conflict(lab):
@@ -105,9 +122,31 @@ def test_a_folder_listens_once_and_refuses_only_the_conflicts(lab):
     commission(rack.host, rack.path, 78, f"{rack.file('dec')}: dec: node already exists at {dec.host.address}")
     equal(sorted(path.stem for path in rack.states.glob("*.json")), ["tv-1", "tv-2"], "the commissioned nodes")
 
+    equal(exits(rack.run("--commission"), 0, "a script").err.count(UNCHECKED), 1, "the note for all nodes")
+    commission(rack.host, rack.path, 78, f"{rack.file('dec')}: dec: node already exists at {dec.host.address}")
+
     rack.file("dec").unlink()
-    equal(commission(rack.host, rack.path, 0), "", "nothing is new, so nothing is heard")
+    rack.start()
+    dec.wait_hears("tv-1")
+    said = commission(rack.host, rack.path, 0, "the IDs were not heard elsewhere")
+    true("commissioned" not in said and "warning" not in said, f"nothing is new: {said}")
+    rack.process.end()
     command(["find", rack.states, "-type", "f", "-delete"])
-    said = commission(rack.host, rack.path, 0, "1 node heard; the IDs are free")
-    equal((said.count("heard"), said.count("commissioned")), (1, 2), said)
+    said = commission(rack.host, rack.path, 0, "1 node heard; the IDs were not heard elsewhere")
+    equal((said.count("node heard"), said.count("commissioned")), (1, 2), said)
     true(json.loads((rack.states / "tv-1.json").read_text()), "the state")
+
+
+def test_a_folder_that_is_too_large_gets_no_state_file(lab):
+    rack = Folder(lab.host("rack"))
+    for number in range(1025):
+        rack.add_screen(f"tv-{number}")
+    command(["find", rack.states, "-type", "f", "-delete"])
+    case.refused(rack.run("--commission"), 78, f"{rack.path}: a folder can hold at most 1024 nodes")
+    equal(list(rack.states.iterdir()), [], "the state files")
+
+    rack.file("tv-0").unlink()
+    rack.file("tv-1").write_text("{")
+    rack.add_screen("tv-0")
+    case.refused(rack.run("--commission"), 78, rack.file("tv-1"))
+    equal(len(list(rack.states.glob("*.json"))), 1024, "the state files, if a file that cannot run is one too many")

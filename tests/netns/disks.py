@@ -42,7 +42,7 @@ def each_disk(host, path, attempt, *words):
         cause = disk(host, path)
         done = attempt()
         case.refused(done, 73, path, cause, *words)
-        equal(done.err.count("\n"), 1, f"lines of {done.err!r}")
+        equal(done.err.count("\n") - done.err.count("not checked against the site"), 1, f"lines of {done.err!r}")
         equal(listing(host, path), set(), f"what is left on a disk {disk.__name__}")
         host.run(["umount", path])
 

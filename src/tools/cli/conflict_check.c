@@ -1,6 +1,8 @@
 #include "cli/conflict_check.h"
 
 #include <stdio.h>
+#include <string.h>
+#include <unistd.h>
 
 #include "config/config_site.h"
 #include "diagnosis/conflict.h"
@@ -15,6 +17,25 @@ static void print_unchecked(const struct yk_conflict_check *check, const char *c
     check->print(line);
 }
 
+/* A copied disk starts its agents at boot. Their higher numbers make the original's frames stale,
+ * and the table of peers needs longer than this check to prove two senders. */
+static void note_twin(void *owner, const struct yk_received_frame *received)
+{
+    const struct yk_conflict_check *check = owner;
+
+    if (received->verdict != YK_DROP_NONE && received->verdict != YK_DROP_STALE) {
+        return;
+    }
+
+    const struct yk_id *id = &received->frame.origin;
+    const struct yk_peer *peer = yk_peers_find(&check->context->observer->site.peers, id);
+
+    if (peer != NULL && received->frame.type == YK_TYPE_ANN &&
+        memcmp(peer->source.address.ip, received->from.ip, sizeof received->from.ip) != 0) {
+        json_object_set_new(check->twins, id->text, json_string(YK_SENDER_TEXT(received->from)));
+    }
+}
+
 /* This host's agents are not asked: for some seconds, they take a dead node for live, which would
  * block its replacement. */
 static void listen_to_site(struct yk_conflict_check *check, const char *path)
@@ -24,8 +45,11 @@ static void listen_to_site(struct yk_conflict_check *check, const char *path)
     struct yk_context *context = yk_context_open(&options, &why);
 
     if (context != NULL && yk_context_join(context, &why)) {
-        yk_context_listen_until(context, context->joined + YK_LISTEN_DEFAULT);
         check->context = context;
+        check->twins = json_object();
+        context->tap = note_twin;
+        context->tap_owner = check;
+        yk_context_listen_until(context, context->joined + YK_LISTEN_DEFAULT);
         return;
     }
     why.text[why.cause + why.cause_size] = '\0'; /* the remedy is for another command */
@@ -35,14 +59,19 @@ static void listen_to_site(struct yk_conflict_check *check, const char *path)
     }
 }
 
-static bool check_conflicts(const struct yk_peers *peers, const struct yk_config *config,
+static bool check_conflicts(const struct yk_conflict_check *check, const struct yk_config *config,
                             struct yk_refusal *why)
 {
+    const struct yk_peers *peers = &check->context->observer->site.peers;
     const struct yk_peer *self = yk_peers_find(peers, &config->id), *other = NULL;
+    const char *twin = json_string_value(json_object_get(check->twins, config->id.text));
+    /* On this host, it is the node itself. */
+    const char *host = yk_peers_is_live(peers, &config->id) && !yk_is_on_this_host(self)
+                           ? YK_HOST_TEXT(self)
+                           : twin;
 
-    /* On this host, it is the node itself, whose state file was lost while it ran. */
-    if (yk_peers_is_live(peers, &config->id) && !yk_is_on_this_host(self)) {
-        return yk_refuse_same_node(why, YK_EXIT_CONFIG, peers, self,
+    if (host != NULL) {
+        return yk_refuse_same_node(why, YK_EXIT_CONFIG, peers, self, host,
                                    "ID, or stop that node if this one replaces it");
     }
     if (config->media_size > 0) {
@@ -55,11 +84,12 @@ static bool check_conflicts(const struct yk_peers *peers, const struct yk_config
 }
 
 bool yk_conflict_check_admit(struct yk_conflict_check *check, const struct yk_config *config,
-                             const char *path, struct yk_refusal *why)
+                             const char *path, bool is_new, struct yk_refusal *why)
 {
-    if (!check->has_listened) {
-        check->has_listened = true;
+    if (check->nodes == 0 && isatty(STDERR_FILENO)) {
         listen_to_site(check, path);
+    } else if (check->nodes == 0) { /* scripts do not wait for the site */
+        print_unchecked(check, "standard error is not a terminal");
     }
     check->nodes++;
     check->sources += config->media_size > 0;
@@ -69,8 +99,8 @@ bool yk_conflict_check_admit(struct yk_conflict_check *check, const struct yk_co
 
     const struct yk_peers *peers = &check->context->observer->site.peers;
 
-    check->is_running_here = check->is_running_here || yk_peers_is_live(peers, &config->id);
-    if (!check_conflicts(peers, config, why)) {
+    check->is_running_here |= is_new && yk_peers_is_live(peers, &config->id);
+    if (!check_conflicts(check, config, why)) {
         check->has_refused = true;
         return yk_config_refuse_in(path, why);
     }
@@ -79,8 +109,8 @@ bool yk_conflict_check_admit(struct yk_conflict_check *check, const struct yk_co
 
 static void sum_up(const struct yk_conflict_check *check)
 {
-    static const char *const free_things[2][2] = {{"ID is", "ID and the stream are"},
-                                                  {"IDs are", "IDs and streams are"}};
+    static const char *const unheard[2][2] = {{"ID was", "ID and the stream were"},
+                                              {"IDs were", "IDs and streams were"}};
     const struct yk_site *site = &check->context->observer->site;
     const struct yk_refused *other_key = yk_site_next_refused(site, YK_REFUSED_KEY, NULL, yk_now());
     const struct yk_refused *ahead = yk_site_next_refused(site, YK_REFUSED_AHEAD, NULL, yk_now());
@@ -90,8 +120,8 @@ static void sum_up(const struct yk_conflict_check *check)
     if (check->is_running_here) {
         snprintf(line, sizeof line, "warning: an agent of this host already runs with this ID");
     } else if (heard > 0) {
-        snprintf(line, sizeof line, "%u node%s heard; the %s free", heard, heard == 1 ? "" : "s",
-                 free_things[check->nodes > 1][check->sources > 0]);
+        snprintf(line, sizeof line, "%u node%s heard; the %s not heard elsewhere", heard,
+                 heard == 1 ? "" : "s", unheard[check->nodes > 1][check->sources > 0]);
     } else if (ahead != NULL) {
         print_unchecked(check, yk_refused_text(line, site, ahead));
         return;
@@ -114,5 +144,6 @@ void yk_conflict_check_close(struct yk_conflict_check *check)
     if (!check->has_refused) {
         sum_up(check);
     }
+    json_decref(check->twins);
     yk_context_close(check->context);
 }

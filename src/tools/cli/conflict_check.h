@@ -1,19 +1,20 @@
-/* conflict_check.h - listens to a new node's site before `yoke agent --commission` creates its state file:
- * does a live node have its ID or its stream? Sends nothing. */
+/* conflict_check.h - listens to a node's site for `yoke agent --commission`: does another live node have
+ * its ID or its stream? Sends nothing. */
 #pragma once
 
 #include "cli/context.h"
 
 struct yk_conflict_check {
     void (*print)(const char *line); /* set by the caller; the rest starts as zero */
-    bool has_listened;
-    struct yk_context *context; /* NULL: the site cannot be checked */
-    unsigned nodes, sources;    /* that were checked */
+    struct yk_context *context;      /* NULL: the site cannot be checked */
+    json_t *twins;                   /* ID: a second sender of its announcements */
+    unsigned nodes, sources;         /* that were checked */
     bool has_refused, is_running_here;
 };
 
-/* Listens at the first call, with the network and key of `path`. False and `why` on a conflict. */
+/* Listens at the first call, with the network and key of `path`, but only in a terminal. `is_new`:
+ * the node has no state file. False and `why` on a conflict. */
 bool yk_conflict_check_admit(struct yk_conflict_check *check, const struct yk_config *config,
-                             const char *path, struct yk_refusal *why);
+                             const char *path, bool is_new, struct yk_refusal *why);
 /* Says what was heard. */
 void yk_conflict_check_close(struct yk_conflict_check *check);

@@ -12,6 +12,7 @@
 #include "command/print.h"
 #include "config/key.h"
 #include "diagnosis/conflict.h"
+#include "diagnosis/location.h"
 #include "diagnosis/media.h"
 #include "setup/ask.h"
 
@@ -276,7 +277,7 @@ static bool check_names(const struct yk_peers *peers, const struct yk_peer *self
         bool has_id = draft->before == NULL && is_called(peer, draft->id);
 
         if (peer != self && (has_id || is_called(peer, name))) {
-            return yk_refuse_same_node(why, YK_EXIT_CANNOT_MAKE, peers, peer,
+            return yk_refuse_same_node(why, YK_EXIT_CANNOT_MAKE, peers, peer, YK_HOST_TEXT(peer),
                                        has_id ? "ID" : "--name") ||
                    yk_blame(why, YK_REFUSED_CONFLICT, has_id ? "ID" : "--name");
         }
