@@ -140,7 +140,7 @@ def test_the_default_of_an_old_box_is_not_called_encrypted(lab):
         admin.run(PRETEND_OLD_BOX)
         open_form(admin, node)
         admin.wait_text("dialog[open]", "The video is not encrypted.")
-        equal(admin.run(TITLES, field("encrypt")), ["*Anyone, until the box is updated", PLAYERS], "the choices")
+        equal(admin.run(TITLES, field("encrypt")), [SITE, PLAYERS, f"*{ANYONE}"], "the choices")
         choose(admin, "1280 \u00d7 720", field("size"))
         admin.does(SUBMIT, answer="Changed Menu")
         equal(stored(box, node), None, "the choice after another edit")

@@ -220,6 +220,14 @@ class BoxHost:
             ],
         )
         self._admin.wait_log("Listening")
+        return self._start_service(through)
+
+    def restart_service(self) -> None:
+        self.service.end()
+        self._boots += 1
+        self._start_service()
+
+    def _start_service(self, through: Sequence[object] = ()) -> "BoxHost":
         self.service = self._spawn("service", [*through, self._yoke, "box", "--serve"])
         self.service.wait_until(
             f"{self.host.name} has started",
@@ -227,6 +235,12 @@ class BoxHost:
             explain=self.service.log,
         )
         return self
+
+    def boot_as_old_release(self) -> "BoxHost":
+        """Until its next boot, the box says that it runs 0.9.0."""
+        preload = shutil.copy(BUILD / "tests/preload/old_release.so", self.programs)
+        options = f"{self.env['ASAN_OPTIONS']}:verify_asan_link_order=0"
+        return self.boot(["env", f"LD_PRELOAD={preload}", f"ASAN_OPTIONS={options}"])
 
     def cut_power(self) -> None:
         """Kills everything. It may be called from `systemd.before_command`, which should then return an error."""

@@ -170,7 +170,7 @@ const boxPanel = (() => {
     log: iconButton("log", "Show log", showLog),
     report: iconButton("download", "Download report", () => boxMaintenance.downloadReport(shown.box)),
     restart: iconButton("power", "Restart", () => boxMaintenance.restart(shown.box)),
-    update: iconButton("upload", "Update", boxUpdates.open),
+    update: iconButton("upload", "Update", () => boxUpdates.open()),
     authority: iconButton("locked", "New authority", () => boxAuthority.confirm(shown.box)),
     reset: iconButton("trash", "Factory reset", () => boxMaintenance.reset(shown.box, shown.description.image)),
     problem: make("p", "form-warning"),

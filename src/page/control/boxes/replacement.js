@@ -18,7 +18,7 @@ const boxReplacement = (() => {
     power: ["The old box's display control and sound output were not saved.", "Check settings", "power"],
   };
 
-  /** @type {{box: string, dialog: HTMLDialogElement, list: HTMLElement, retry: HTMLElement, signature?: string} | null} */
+  /** @type {{box: string, dialog: HTMLDialogElement, list: HTMLElement, retry: HTMLElement, outdated: HTMLElement, signature?: string} | null} */
   let shown = null;
 
   /** @returns {Summary[]} */
@@ -80,6 +80,9 @@ const boxReplacement = (() => {
         former && heir.id !== box ? button("Remove", () => deviceDialogs.remove(former)) : "",
       ];
     }
+    if (heir.state === "queued" && heir.needs === "update") {
+      return ["Returns by itself after the update."];
+    }
     if (heir.state !== "restored") {
       return [heir.cause ? sentence(heir.cause) : "Restoring."];
     }
@@ -116,7 +119,7 @@ const boxReplacement = (() => {
         make("div"),
         make("b", "", nameText(heir.name)),
         make("small", "", (NODE_TYPES[heir.type] ?? NODE_TYPES.other).title),
-        make("p", controls.length > 0 || heir.cause ? "form-warning" : "quiet", text),
+        make("p", controls.length > 0 || (heir.cause && !heir.needs) ? "form-warning" : "quiet", text),
       ),
       buttonRow(...controls),
     );
@@ -125,7 +128,7 @@ const boxReplacement = (() => {
   }
 
   async function reload() {
-    const { box, dialog, list, retry, signature } = shown;
+    const { box, dialog, list, retry, outdated, signature } = shown;
     /** @type {FormAnswer & {nodes?: Heir[]}} */
     const answer = await askBox("GET", box, "/replacement");
     const heirs = (answer.nodes ?? []).sort((a, b) => natural(a.name, b.name));
@@ -143,6 +146,9 @@ const boxReplacement = (() => {
         () => {},
       );
       setHidden(retry, !heirs.some(({ state }) => state === "failed"));
+      const cause = heirs.find(({ state, needs }) => state === "queued" && needs === "update")?.cause;
+      setText(outdated.querySelector("p"), cause ? sentence(cause) : "");
+      setHidden(outdated, !cause);
     }
   }
 
@@ -166,18 +172,21 @@ const boxReplacement = (() => {
       }),
       { hidden: true },
     );
+    const update = iconButton("upload", "Update box", () => boxUpdates.open(box));
+    const outdated = nest(make("div", "field-rows outdated-box"), make("p", "form-warning"), buttonRow(update));
+    outdated.hidden = true;
     const hint = make(
       "p",
       "quiet",
       "Each device keeps its name, rooms and presets. This continues if you close the page. Done removes the devices that have returned from this list, even if they lack a login or files.",
     );
-    const dialog = openDialog("Replacement of " + screenName(box), [hint, list], "Done", () =>
+    const dialog = openDialog("Replacement of " + screenName(box), [hint, outdated, list], "Done", () =>
       askBox("DELETE", box, "/replacement"),
     );
     dialog.classList.add("replacement");
     setText(dialog.querySelector("form > .toolbar > .button"), "Close");
     dialog.querySelector(".primary").before(retry);
-    shown = { box, dialog, list, retry };
+    shown = { box, dialog, list, retry, outdated };
     render();
   }
 

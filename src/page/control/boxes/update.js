@@ -154,7 +154,8 @@ const boxUpdates = (() => {
     return { keepsOpen: true };
   }
 
-  function open() {
+  /** @param {string} [only] the box to choose, instead of all that are online */
+  function open(only) {
     if (running) {
       document.body.appendChild(running).showModal();
       return;
@@ -162,7 +163,11 @@ const boxUpdates = (() => {
     const chooser = inputOf({ type: "file", required: true, id: "update-file" });
     const rows = [...adoptedBoxes()]
       .sort((a, b) => natural(a.name, b.name))
-      .map(({ id }) => ({ box: id, chosen: checkbox(!isBoxOffline(id)), status: make("span", "quiet") }));
+      .map(({ id }) => ({
+        box: id,
+        chosen: checkbox(only ? id === only : !isBoxOffline(id)),
+        status: make("span", "quiet"),
+      }));
     const resetStates = () => rows.forEach(({ box, status }) => setText(status, isBoxOffline(box) ? "Offline" : ""));
     resetStates();
     const list = checkGroup(

@@ -70,7 +70,8 @@
     X(FULL, "full")                              \
     X(TOO_LARGE, "too-large")                    \
     X(UNPLAYABLE, "unplayable")                  \
-    X(BUSY, "busy")
+    X(BUSY, "busy")                              \
+    X(OUTDATED, "outdated") /* found by the control server */
 
 #define YK_BOX_ENUM(NAME, ...) YK_BOX_##NAME,
 enum yk_box_verb { YK_BOX_NO_VERB, YK_BOX_VERBS(YK_BOX_ENUM) YK_BOX_VERB_END };

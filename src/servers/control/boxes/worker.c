@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "cli/invitation.h"
+#include "control/boxes/release.h"
 #include "control/boxes/sealing.h"
 #include "control/core/model/state.h"
 
@@ -118,7 +119,8 @@ static void call_peer(void *owner)
     struct in_addr address;
 
     if (inet_pton(AF_INET, task->job.addresses[peer - task->peers], &address) == 1) {
-        result->outcome = yk_box_call(address, &task->proof, &task->job.request, &result->reply);
+        result->outcome =
+            yk_box_call_checked(address, &task->proof, &task->job.request, &result->reply);
     } else { /* from a record that was edited by hand */
         *result = (struct yk_box_result){YK_BOX_UNREACHABLE, {.error = "invalid address"}};
     }

@@ -205,6 +205,8 @@ void yk_box_errands_job_ended(struct yk_control *control, const struct yk_box_re
     const char *problem = outcome == YK_ERRAND_SILENT
                               ? "the box does not respond; check its power and network"
                               : results->problem;
+    /* Nothing announces an update with apt. */
+    bool may_end_soon = outcome == YK_ERRAND_SILENT || result.reply.reason == YK_BOX_OUTDATED;
 
     if (problem[0] != 0) {
         snprintf(result.reply.error, sizeof result.reply.error, "%s", problem);
@@ -212,11 +214,10 @@ void yk_box_errands_job_ended(struct yk_control *control, const struct yk_box_re
         yk_box_refusal_name_release(&result.reply);
     }
     box->responds = outcome != YK_ERRAND_SILENT;
-    attempt->pause =
-        outcome == YK_ERRAND_DONE
-            ? 0
-            : yk_earlier(2 * attempt->pause + PAUSE_MIN,
-                         outcome == YK_ERRAND_SILENT ? SILENT_PAUSE_MAX : REFUSED_PAUSE_MAX);
+    attempt->pause = outcome == YK_ERRAND_DONE
+                         ? 0
+                         : yk_earlier(2 * attempt->pause + PAUSE_MIN,
+                                      may_end_soon ? SILENT_PAUSE_MAX : REFUSED_PAUSE_MAX);
     if (outcome != YK_ERRAND_DONE) {
         attempt->at = yk_earlier(attempt->at, control->now + attempt->pause);
     }

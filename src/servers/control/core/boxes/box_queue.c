@@ -154,6 +154,7 @@ static void end_update(struct yk_control *control, const char *box, const char *
                                           "summary", words, yk_box_name(control, box)));
     yk_box_log(control, row, problem);
     yk_record_drop(control, YK_BOX_UPDATE_TABLE, box);
+    control->has_work_for_boxes = true; /* a replacement may have waited for it */
 }
 
 static void poll_update(struct yk_control *control, const char *box)

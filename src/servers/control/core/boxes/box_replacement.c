@@ -6,6 +6,7 @@
 #include "control/core/model/heirs.h"
 
 #define STILL_ONLINE "it is still online on the old box; turn that box off, then try again"
+#define NEEDS_UPDATE "update"
 
 static bool is_still_online(const struct yk_control *control, const struct yk_heir *heir)
 {
@@ -74,19 +75,41 @@ static void fail(struct yk_control *control, struct yk_heir *heir, const char *c
     yk_heir_set(control, heir, YK_HEIR_FAILED, cause);
 }
 
+static void retry_failed(struct yk_control *control, const char *box)
+{
+    for (struct yk_heir heir = {0}; yk_heir_next(&heir, control, box);) {
+        if (heir.state == YK_HEIR_FAILED) {
+            yk_heir_set(control, &heir, YK_HEIR_QUEUED, NULL);
+        }
+    }
+}
+
 /* ---- the errand */
 
-/* Sources come first, so that a receiver finds the transmitter that it is tuned to. */
+/* Sources come first, so that a receiver finds the transmitter that it is tuned to. Those that wait
+ * for an update of the box hold up no other. */
+enum pass { SOURCES, OTHERS, WAITING };
+
+static enum pass pass_of(const struct yk_control *control, const struct yk_heir *heir)
+{
+    const struct yk_device *former = yk_device_find(control, heir->former);
+
+    if (yk_text_is(heir->needs, NEEDS_UPDATE)) {
+        return WAITING;
+    }
+    return former == NULL || former->role == YK_ROLE_PRODUCER ? SOURCES : OTHERS;
+}
+
 static bool find_queued(struct yk_heir *heir, struct yk_control *control, const char *box)
 {
-    for (int pass = 0; pass < 2; pass++) {
-        for (*heir = (struct yk_heir){0}; yk_heir_next(heir, control, box);) {
-            const struct yk_device *former = yk_device_find(control, heir->former);
+    /* Until its update has ended, the box may return to the old release. */
+    enum pass last = yk_record(control, YK_BOX_UPDATE_TABLE, box) != NULL ? OTHERS : WAITING;
 
+    for (enum pass pass = SOURCES; pass <= last; pass++) {
+        for (*heir = (struct yk_heir){0}; yk_heir_next(heir, control, box);) {
             if (heir->state == YK_HEIR_QUEUED && is_still_online(control, heir)) {
                 fail(control, heir, STILL_ONLINE);
-            } else if (heir->state == YK_HEIR_QUEUED &&
-                       (pass > 0 || former == NULL || former->role == YK_ROLE_PRODUCER)) {
+            } else if (heir->state == YK_HEIR_QUEUED && pass_of(control, heir) == pass) {
                 return true;
             }
         }
@@ -117,13 +140,41 @@ static bool prepare(struct yk_control *control, struct yk_box_job *job)
     return false;
 }
 
+/* Makes the box's queued video sources wait for its update, or continue if `cause` is NULL. Returns
+ * true if that has changed any. */
+static bool set_waiting(struct yk_control *control, const char *box, const char *cause)
+{
+    bool has_changed = false;
+
+    for (struct yk_heir heir = {}; yk_heir_next(&heir, control, box);) {
+        if (heir.state == YK_HEIR_QUEUED && yk_box_type_is_video(heir.type) &&
+            (cause != nullptr ? !yk_text_is(heir.cause, cause) : heir.needs != nullptr)) {
+            heir.needs = cause != nullptr ? NEEDS_UPDATE : nullptr;
+            yk_heir_set(control, &heir, YK_HEIR_QUEUED, cause);
+            has_changed = true;
+        }
+    }
+    return has_changed;
+}
+
 static void ended(struct yk_control *control, const struct yk_box_job *job,
                   enum yk_errand_outcome outcome, const struct yk_box_reply *reply)
 {
     const char *node = yk_text_of(job->request.arguments, "node");
     json_t *desk = yk_record(control, YK_BOX_NODES, node);
+    const char *type = yk_text_of(json_object_get(job->request.arguments, "export"), "type");
     struct yk_heir heir;
 
+    if (reply->reason == YK_BOX_OUTDATED) {
+        if (set_waiting(control, job->request.box, reply->error)) {
+            yk_box_errand_want(control, &yk_replacement_errand, job->request.box);
+        }
+        return;
+    }
+    if (outcome != YK_ERRAND_SILENT && yk_box_type_is_video(type) &&
+        set_waiting(control, job->request.box, nullptr)) {
+        retry_failed(control, job->request.box); /* the old release may not have known them */
+    }
     if (outcome == YK_ERRAND_DONE) {
         if (job->request.verb == YK_BOX_CHANGE &&
             json_equal(json_object_get(desk, "computers"),
@@ -261,11 +312,7 @@ void yk_post_replacement(struct yk_call *call)
                       json_object_get(call->body, "settings"));
         return;
     }
-    for (struct yk_heir heir = {0}; yk_heir_next(&heir, call->control, call->name);) {
-        if (heir.state == YK_HEIR_FAILED) {
-            yk_heir_set(call->control, &heir, YK_HEIR_QUEUED, NULL);
-        }
-    }
+    retry_failed(call->control, call->name);
     answer_list(call, NULL);
 }
 

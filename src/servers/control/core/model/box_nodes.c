@@ -1,5 +1,6 @@
 #include "control/core/model/box_nodes.h"
 
+#include "box/link/form.def"
 #include "control/core/model/hosts.h"
 #include "control/core/model/name_index.h"
 #include "diagnosis/desk.h"
@@ -253,6 +254,20 @@ bool yk_box_lacks_tv(const struct yk_control *control, const char *node)
 bool yk_is_left_out(const struct yk_control *control, const char *node)
 {
     return yk_is_removed(control, node) || yk_box_lacks_tv(control, node);
+}
+
+#define IF_VIDEO(NAME, name, kind, ...) \
+    yk_text_is(kind, "source") || yk_text_is(kind, "computer") ? name : NULL,
+
+bool yk_box_type_is_video(const char *type)
+{
+    const char *const names[] = {YK_BOX_NODE_TYPES(IF_VIDEO)};
+    bool is_video = false;
+
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        is_video |= yk_text_is(names[i], type);
+    }
+    return is_video;
 }
 
 bool yk_box_node_is(const struct yk_control *control, const char *node, const char *type)

@@ -44,6 +44,8 @@ void yk_box_node_set_deleted(struct yk_control *control, const char *box, const 
                              json_t *who);
 bool yk_box_node_is_deleted(const struct yk_control *control, const char *node);
 
+/* True if a node of this type is a video source of the box itself, or is added with one. */
+bool yk_box_type_is_video(const char *type);
 /* True when a box runs the node, and lists it with this type. */
 bool yk_box_node_is(const struct yk_control *control, const char *node, const char *type);
 /* True for the own node of a box whose export says that it has no TV. */

@@ -22,8 +22,9 @@ struct yk_heir {
     const char *former, *box, *id, *type;
     enum yk_heir_state state;
     const char *cause; /* why it has failed, or is still queued; may be NULL */
-    const char *needs; /* a field that the owner has yet to supply, or NULL */
-    json_t *export;    /* only of a screen, whose record in box_nodes is gone */
+    const char
+        *needs;     /* a field that the owner has yet to supply, "update" (of the box), or NULL */
+    json_t *export; /* only of a screen, whose record in box_nodes is gone */
     json_t *who;
 };
 
