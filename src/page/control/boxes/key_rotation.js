@@ -1,5 +1,19 @@
 // key_rotation.js - the Site key part of Settings.
 
+/** @returns {HTMLElement[]} what the new site key interrupts, because it restarts the encoders */
+function rotationEffects() {
+  const talks = [...model.sources.values()]
+    .filter((source) => source.laptop?.presenter && isEncrypted(source))
+    .map(
+      ({ id, laptop }) =>
+        `${nameText(laptop.presenter)} is presenting on ${sourceName(id)}, and must then press Present again.`,
+    );
+  return [
+    make("p", "", "Each encrypted picture freezes briefly, and a presentation on an encrypted source ends."),
+    ...talks.map((text) => make("p", "form-warning", text)),
+  ];
+}
+
 function replaceAllKeys() {
   openDialog(
     "Replace all keys?",
@@ -7,9 +21,10 @@ function replaceAllKeys() {
       make(
         "p",
         "",
-        "Do this if the first box, a backup or the recovery code is lost or stolen. Every box listed under Devices gets new keys, so first remove or replace all devices of a lost one. Screens keep playing.",
+        "Do this if the first box, a backup or the recovery code is lost or stolen. Every box listed under Devices gets new keys, so first remove or replace all devices of a lost one.",
       ),
       make("p", "", "All older backups and the recovery code stop working."),
+      ...rotationEffects(),
     ],
     "Replace all keys",
     () => api("POST", "/key-rotation", { lost: true }),
@@ -74,8 +89,9 @@ function lostKeysBars() {
         make(
           "p",
           "",
-          "Every box listed under Devices gets the new key, and must be on. Any other host loses access to the site. Screens keep playing.",
+          "Every box listed under Devices gets the new key, and must be on. Any other host loses access to the site.",
         ),
+        ...rotationEffects(),
       ],
       "Replace",
       () => api("POST", "/key-rotation", {}),

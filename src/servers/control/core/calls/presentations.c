@@ -40,8 +40,9 @@ static const struct {
                                 "send at most " H264_SIZE ", or " VP8_SIZE " as VP8"},
     [YK_ENDED_TOO_FAST] = {"too-fast", "the laptop sent too much data",
                            "send at most " FRAME_RATE " frames and " BIT_RATE " Mbit a second"},
-    [YK_ENDED_ENCODER_FAILED] = {"encoder-failed", "the source's encoder failed",
-                                 "present again, or have an admin check the source's log"},
+    [YK_ENDED_ENCODER_FAILED] =
+        {"encoder-failed", "the source's encoder has failed or was restarted",
+         "present again, and if this repeats, have an admin check the source's log"},
     [YK_ENDED_UNKNOWN] = {"unknown",
                           "the control server does not know this presentation, and may have "
                           "restarted",
