@@ -33,6 +33,8 @@ struct yk_driver_facts {
 struct yk_driver_port {
     struct yk_id id;
     uint8_t address[4]; /* of its host; zero: not known */
+    yk_time announced_at;
+    char key[YK_FINGERPRINT_SIZE]; /* that signed the announcement; "" in open mode */
     bool is_live;
     bool is_paired; /* with this producer */
     enum yk_state state;
@@ -147,6 +149,10 @@ struct yk_driver_ops {
      * same ops and is configured in `file`. NULL: it always can. */
     bool (*check_beside)(const void *self, const void *neighbor, const char *file,
                          struct yk_refusal *why);
+
+    /* Tells the driver whether its node starts with a site key. Called once, after `check_media`
+     * and before the calls below, and only for a node with a process of its own. May be NULL. */
+    void (*follow_key)(void *self, bool has_key);
 
     /* For a producer's driver that makes its media itself: returns the longest media that it can
      * announce. The member or its result is NULL if the configured media are announced. */

@@ -86,6 +86,7 @@ static void each_port(void *owner, yk_driver_port_found *found, void *context)
 
         if (peer->role == YK_ROLE_CONSUMER && (is_paired || peer->kind == YK_KIND_USB)) {
             struct yk_driver_port port = {.id = peer->entry.id,
+                                          .announced_at = peer->last_ann,
                                           .is_live = peer->presence == YK_PRESENCE_LIVE,
                                           .is_paired = is_paired,
                                           .state = peer->state,
@@ -93,6 +94,7 @@ static void each_port(void *owner, yk_driver_port_found *found, void *context)
                                           .faults = peer->faults};
 
             memcpy(port.address, yk_peer_host(peer), sizeof port.address);
+            memcpy(port.key, peer->key, sizeof port.key);
             found(context, &port);
         }
     }

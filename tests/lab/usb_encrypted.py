@@ -48,6 +48,17 @@ def links(guest):
     return guest.call("pidof yoke-usb-link").out.split()
 
 
+def reload_keys(one, key, second):
+    one.guest.write(node.KEY_FILE, key)
+    one.config.pop("psk_file_next", None)
+    if second is not None:
+        one.guest.write("/disk/next.psk", second)
+        one.config["psk_file_next"] = "/disk/next.psk"
+    one.configure()
+    one.guest.run(f"kill -HUP {one.process}")
+    one.wait_log(f"key {identity_of(key)}, second key {identity_of(second) if second else 'none'}")
+
+
 def use_devices(building):
     """Returns the traffic of some typing and of reading the stick."""
     disk = usb_port.find_disk(building.screen)
@@ -176,14 +187,7 @@ def test_it_survives_restarts_and_a_key_rotation(building):
         one.start().wait_state("active")
     for key, second in ((agent.KEY, NEXT_KEY), (NEXT_KEY, agent.KEY), (NEXT_KEY, None)):
         for one in (seat, devices):
-            one.guest.write(node.KEY_FILE, key)
-            one.config.pop("psk_file_next", None)
-            if second is not None:
-                one.guest.write("/disk/next.psk", second)
-                one.config["psk_file_next"] = "/disk/next.psk"
-            one.configure()
-            one.guest.run(f"kill -HUP {one.process}")
-            one.wait_log(f"key {identity_of(key)}, second key {identity_of(second) if second else 'none'}")
+            reload_keys(one, key, second)
         if second is not None:
             case.equal(ask(building, request("devices", KEYBOARD_ID), key=second), refusal(BUSY), "with the second key")
     case.equal(ask(building, request("devices", KEYBOARD_ID)), b"", "with the retired key")

@@ -90,23 +90,10 @@ void yk_input_channel_send(struct yk_input_channel *channel, const struct yk_inp
     }
 }
 
-static const char *fingerprint_of(const struct yk_key *key)
-{
-    return key->set ? key->fingerprint : "";
-}
-
 bool yk_input_channel_has_retired_key(const struct yk_input_channel *channel,
                                       const struct yk_auth *auth)
 {
-    for (size_t i = 0; i < 2; i++) {
-        const char *used = channel->fingerprints[i];
-
-        if (used[0] != 0 && strcmp(used, fingerprint_of(&auth->key)) != 0 &&
-            strcmp(used, fingerprint_of(&auth->next)) != 0) {
-            return true;
-        }
-    }
-    return false;
+    return yk_link_has_retired_key(channel->fingerprints, auth);
 }
 
 struct yk_input_channel *yk_input_channel_open(const struct yk_link *link,

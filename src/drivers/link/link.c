@@ -40,6 +40,34 @@ const char *yk_link_end_text(enum yk_link_end end)
     return texts[end];
 }
 
+static const char *fingerprint_of(const struct yk_key *key)
+{
+    return key->set ? key->fingerprint : "";
+}
+
+void yk_link_note_keys(char fingerprints[2][YK_FINGERPRINT_SIZE], const struct yk_auth *auth)
+{
+    strcpy(fingerprints[0], fingerprint_of(&auth->key));
+    strcpy(fingerprints[1], fingerprint_of(&auth->next));
+}
+
+bool yk_link_accepts_key(const char *fingerprint, const struct yk_auth *auth)
+{
+    return fingerprint[0] != 0 && (strcmp(fingerprint, fingerprint_of(&auth->key)) == 0 ||
+                                   strcmp(fingerprint, fingerprint_of(&auth->next)) == 0);
+}
+
+bool yk_link_has_retired_key(const char fingerprints[2][YK_FINGERPRINT_SIZE],
+                             const struct yk_auth *auth)
+{
+    for (size_t i = 0; i < 2; i++) {
+        if (fingerprints[i][0] != 0 && !yk_link_accepts_key(fingerprints[i], auth)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void on_closed(uv_handle_t *handle)
 {
     struct yk_link *link = handle->data;
@@ -254,8 +282,7 @@ struct yk_link *yk_link_start(struct yk_links *links, int network, const char *a
                                  .handles = 1};
         links->newest = link;
         snprintf(link->address, sizeof link->address, "%s", address);
-        strcpy(link->fingerprints[0], auth->key.fingerprint);
-        strcpy(link->fingerprints[1], auth->next.set ? auth->next.fingerprint : "");
+        yk_link_note_keys(link->fingerprints, auth);
         uv_timer_init(links->loop, &link->limit);
         link->limit.data = link;
         uv_timer_start(&link->limit, on_limit, YK_LINK_HANDSHAKE_MS, 0);

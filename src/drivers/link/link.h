@@ -55,5 +55,13 @@ void yk_link_stop(struct yk_link *link);
 /* Forgets all links. Those that the kernel uses continue. */
 void yk_links_close(struct yk_links *links);
 
+/* Writes the fingerprints of both site keys; "": none. */
+void yk_link_note_keys(char fingerprints[2][YK_FINGERPRINT_SIZE], const struct yk_auth *auth);
+/* True if the fingerprint is that of either site key. */
+bool yk_link_accepts_key(const char *fingerprint, const struct yk_auth *auth);
+/* True if one of the noted keys is no longer a site key. */
+bool yk_link_has_retired_key(const char fingerprints[2][YK_FINGERPRINT_SIZE],
+                             const struct yk_auth *auth);
+
 /* The cause and, where there is one, the remedy. */
 const char *yk_link_end_text(enum yk_link_end end);

@@ -81,7 +81,7 @@ struct yk_usbip_item {
     uint32_t urbs;             /* number of transfers at the last scan */
     yk_time quiet_since;
     bool quiet;                 /* imported, without traffic and pairing for YK_USBIP_QUIET */
-    bool abandoned;             /* its importer has lost it, and a port waits (importers.h) */
+    bool abandoned;             /* its import is to be ended (importers.h) */
     uint32_t last_bound;        /* devnum of the last device that we bound here; 0: none */
     char use[YK_USBIP_USE_MAX]; /* why ACQUIRE left it to the host; "": it did not */
     yk_time recheck_at;         /* when ACQUIRE is tried again; 0: not scheduled */

@@ -3,9 +3,14 @@
 #include <arpa/inet.h>
 #include <stdio.h>
 
+#include "base/sysfs.h"
+#include "core/wire/times.h"
+#include "drivers/link/link.h"
 #include "drivers/usbip/outcome.h"
 
 #define LASTING (500 * YK_MS) /* list requests and refused attaches end sooner */
+/* By then, nothing that a dropped key has signed determines the address of a live port. */
+constexpr yk_time SETTLE_TIME = 2 * YK_PEER_TIMEOUT;
 
 /* One update. */
 struct survey {
@@ -94,6 +99,7 @@ static void update_connections(struct survey *survey)
         const struct yk_usbip_item *item = &survey->binder->items[i];
 
         if (is_used(item) && !importers->imports[i].is_used) {
+            importers->imports[i].began_at = survey->now;
             newest = item;
             begun++;
         }
@@ -195,6 +201,67 @@ static void probe_silent_hosts(const struct survey *survey)
     }
 }
 
+/* ---- a dropped key */
+
+/* An active port has all devices, even if it connects from another of its addresses. A waiting port
+ * connects too, but not for longer than a handshake. */
+static bool explains(const struct survey *survey, const struct yk_driver_port *port, size_t item)
+{
+    const struct yk_usbip_importers *importers = survey->importers;
+    char address[INET_ADDRSTRLEN];
+
+    if (port->announced_at < importers->imports[item].began_at) {
+        return false;
+    }
+    inet_ntop(AF_INET, port->address, address, sizeof address);
+    for (size_t i = 0; i < importers->count; i++) {
+        const struct yk_usbip_connection *connection = &importers->connections[i];
+
+        if (strcmp(connection->socket.peer, address) == 0 &&
+            survey->now - connection->since > YK_LINK_HANDSHAKE_MS * YK_MS &&
+            may_have(survey, connection, &survey->binder->items[item])) {
+            return true;
+        }
+    }
+    return port->is_paired && port->state == YK_STATE_ACTIVE;
+}
+
+static void clear_doubts(void *context, const struct yk_driver_port *port)
+{
+    const struct survey *survey = context;
+    const struct yk_driver_env *env = survey->importers->env;
+
+    for (size_t i = 0; i < survey->binder->count; i++) {
+        struct yk_usbip_import *import = &survey->importers->imports[i];
+
+        if (import->is_doubted && import->doubted_for >= SETTLE_TIME &&
+            yk_link_accepts_key(port->key, env->credentials(env->host).auth) &&
+            explains(survey, port, i)) {
+            import->is_doubted = false;
+        }
+    }
+}
+
+/* A source that was starved has heard no port meanwhile, so a late update counts little. */
+static void update_doubts(struct survey *survey)
+{
+    struct yk_usbip_importers *importers = survey->importers;
+    const struct yk_driver_env *env = importers->env;
+    const struct yk_auth *auth = env->credentials(env->host).auth;
+    bool has_dropped_key = yk_link_has_retired_key(importers->keys, auth);
+    yk_time listened = yk_earlier(survey->now - importers->updated_at, 2 * YK_DRIVER_POLL);
+
+    yk_link_note_keys(importers->keys, auth);
+    importers->updated_at = survey->now;
+    for (size_t i = 0; i < survey->binder->count; i++) {
+        struct yk_usbip_import *import = &importers->imports[i];
+
+        import->is_doubted = import->is_used && (import->is_doubted || has_dropped_key);
+        import->doubted_for = has_dropped_key ? 0 : import->doubted_for + listened;
+    }
+    env->each_port(env->host, clear_doubts, survey);
+}
+
 /* ---- conclusions */
 
 /* Keeps the time since which a condition holds; true when that is long enough. */
@@ -229,6 +296,21 @@ static const struct yk_usbip_connection *find_loser(const struct survey *survey,
     return loser;
 }
 
+/* The binder frees only the devices that it has bound. For the others, -1 closes the socket. */
+static void shut_out(const struct yk_usbip_importers *importers, const struct yk_usbip_item *item)
+{
+    const struct yk_driver_env *env = importers->env;
+
+    env->log(env->host, YK_LOG_WARNING,
+             "%s: ending its import: a site key was removed, and no port with the current key has "
+             "the device; if the importer is yours, finish the key rotation there",
+             item->busid);
+    if (item->hold != YK_USBIP_BOUND &&
+        yk_sysfs_write("-1", "%s/%s/usbip_sockfd", importers->paths->devices, item->busid) != 0) {
+        env->log(env->host, YK_LOG_ERROR, "%s: cannot end its import; replug it", item->busid);
+    }
+}
+
 static void mark_abandoned(const struct survey *survey, size_t index)
 {
     const struct yk_driver_env *env = survey->importers->env;
@@ -243,7 +325,12 @@ static void mark_abandoned(const struct survey *survey, size_t index)
     }
     import->urbs = item->seen.urbs;
     item->abandoned = has_lasted(&import->lost_since, loser != NULL, survey->now);
-    if (loser != NULL && item->abandoned && !was_abandoned) {
+    if (import->is_doubted && import->doubted_for >= YK_USBIP_PROOF_TIME) {
+        item->abandoned = true;
+        if (!was_abandoned) {
+            shut_out(survey->importers, item);
+        }
+    } else if (loser != NULL && item->abandoned && !was_abandoned) {
         env->log(env->host, YK_LOG_WARNING, "%s: freeing it for a waiting port: %s at %s %s",
                  item->busid, loser->port.text, loser->socket.peer,
                  loser->is_port_live ? "no longer has it" : "is unreachable");
@@ -312,9 +399,10 @@ static void watch_for_unknown(const struct survey *survey)
                    explained < survey->used && !survey->has_active_port, survey->now);
     if (importers->has_unknown && !had_unknown) {
         env->log(env->host, YK_LOG_WARNING,
-                 "no paired port explains the import by %s; to keep other hosts out, set "
-                 "driver.encrypt",
-                 addresses[0] != 0 ? addresses : "a client of another usbipd (see ss -tn)");
+                 "no paired port explains the import by %s; to keep other hosts out, run "
+                 "\"yoke change %s --encrypt\"",
+                 addresses[0] != 0 ? addresses : "a client of another usbipd (see ss -tn)",
+                 env->site.node_id);
     }
     if (importers->has_unknown != had_unknown) {
         env->changed(env->host);
@@ -330,6 +418,9 @@ void yk_usbip_importers_update(struct yk_usbip_importers *importers, struct yk_u
     importers->has_paired_port = false;
     importers->env->each_port(importers->env->host, see_port, &survey);
     probe_silent_hosts(&survey);
+    if (importers->settings->encrypt) {
+        update_doubts(&survey);
+    }
     for (size_t i = 0; i < binder->count; i++) {
         mark_abandoned(&survey, i);
     }

@@ -7,7 +7,11 @@
  * waits, there are no transfers, and each connection that may have the device belongs to a port that
  * - is offline, and whose host does not answer either (host_probe.h); or
  * - was active with that connection, and now announces that it is idle, is active with another
- *   source, or finds this very device busy. */
+ *   source, or finds this very device busy.
+ *
+ * An encrypted link keeps its session keys. So when the source drops a site key, it doubts each
+ * import, and abandons it after YK_USBIP_PROOF_TIME unless a port with a remaining key explains it.
+ * The port's last announcement counts even if it is offline, because its host may only be busy. */
 #pragma once
 
 #include "drivers/usbip/source/host_probe.h"
@@ -16,6 +20,7 @@
 #define YK_USBIP_CONNECTIONS_MAX 64
 /* Covers three announcements, and three attempts of a probe. */
 #define YK_USBIP_IMPORT_GRACE (6 * YK_SECOND)
+constexpr yk_time YK_USBIP_PROOF_TIME = 60 * YK_SECOND;
 
 struct yk_usbip_connection {
     struct yk_usbip_tcp_socket socket;
@@ -33,8 +38,11 @@ struct yk_usbip_connection {
 struct yk_usbip_import {
     bool is_used;
     uint32_t urbs;
+    yk_time began_at;
     yk_time active_at;  /* when it began, or last had a transfer */
     yk_time lost_since; /* 0: it may still work */
+    bool is_doubted;
+    yk_time doubted_for; /* without the times in which the source did not run */
 };
 
 struct yk_usbip_importers {
@@ -45,7 +53,9 @@ struct yk_usbip_importers {
     struct yk_usbip_connection connections[YK_USBIP_CONNECTIONS_MAX];
     struct yk_usbip_import imports[YK_USBIP_ITEMS_MAX]; /* one for each item of the binder */
     yk_time unexplained_since;                          /* 0: every import is explained */
-    bool has_paired_port;                               /* that is live */
+    yk_time updated_at;
+    char keys[2][YK_FINGERPRINT_SIZE]; /* of the site, at that time */
+    bool has_paired_port;              /* that is live */
     bool has_unknown; /* a plain source has an import that no paired port explains */
 };
 

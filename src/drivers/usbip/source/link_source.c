@@ -74,8 +74,17 @@ static void on_established(void *owner, struct yk_link *link)
     };
     struct yk_link_source *source = owner;
     const struct yk_link_request *request = &link->request;
-    const struct yk_link_reply reply = grant(source, link);
+    const struct yk_auth *auth = source->env->credentials(source->env->host).auth;
+    struct yk_link_reply reply;
 
+    if (yk_link_has_retired_key(link->fingerprints, auth)) { /* a member tries again */
+        source->env->log(source->env->host, YK_LOG_INFO,
+                         "closed a connection from %s: a site key was removed during its handshake",
+                         link->address);
+        yk_link_stop(link);
+        return;
+    }
+    reply = grant(source, link);
     yk_link_answer(link, &reply);
     if (reply.answer == YK_LINK_GRANTED) {
         source->env->log(source->env->host, YK_LOG_INFO, "%s: imported by %s at %s, encrypted",
@@ -135,7 +144,8 @@ bool yk_link_source_check(struct yk_link_source *source, uint16_t port)
     if (usbipd != 0) {
         return yk_refuse(&source->obstacle, YK_EXIT_CONFIG,
                          "usbipd (process %ld) would serve the devices unencrypted, so they are "
-                         "not exported; stop it",
+                         "not exported; stop it, or if other USB/IP clients need it, set "
+                         "\"encrypt\": false in every USB source of this host and restart them",
                          (long)usbipd);
     }
     return yk_link_listen(&source->listener, port, &source->obstacle);

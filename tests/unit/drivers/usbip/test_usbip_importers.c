@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/sysfs.h"
 #include "drivers/usbip/outcome.h"
 #include "drivers/usbip/source/importers.h"
 #include "lib/suite.h"
@@ -19,12 +20,18 @@ static unsigned changes;
 static yk_time now = YK_SECOND;
 static uint16_t peer_port; /* on loopback; ours, and it refuses connections until `go_silent` */
 static int peer_fd;
+static struct yk_auth auth;
 
 static void each_port(void *host, yk_driver_port_found *found, void *context)
 {
     (void)host;
     found(context, &holder);
     found(context, &waiter);
+}
+
+static struct yk_driver_credentials credentials(void *)
+{
+    return (struct yk_driver_credentials){&auth, ""};
 }
 
 __attribute__((format(printf, 3, 4))) static void on_log(void *host, enum yk_log_level level,
@@ -49,6 +56,8 @@ static void pass(unsigned seconds)
 {
     for (unsigned i = 0; i < seconds; i++) {
         now += YK_SECOND;
+        holder.announced_at = holder.is_live ? now : holder.announced_at;
+        waiter.announced_at = waiter.is_live ? now : waiter.announced_at;
         yk_usbip_importers_update(&importers, &binder, now);
     }
 }
@@ -65,9 +74,9 @@ static void import(size_t item, const char *address, unsigned port)
 static void start(void)
 {
     static const struct yk_driver_env env = {
-        .each_port = each_port, .log = on_log, .changed = on_changed};
+        .each_port = each_port, .credentials = credentials, .log = on_log, .changed = on_changed};
     static char tcp[512], proc[512];
-    static const struct yk_usbip_paths paths = {.tcp = tcp, .proc = proc};
+    static const struct yk_usbip_paths paths = {.tcp = tcp, .proc = proc, .devices = proc};
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
     socklen_t size = sizeof address;
 
@@ -258,6 +267,158 @@ START_TEST(an_importer_over_ipv6_is_named)
 }
 END_TEST
 
+/* ---- key rotation */
+
+static void set_keys(const char *key, const char *next)
+{
+    yk_auth_init(&auth, yk_slice_of(key), yk_slice_of(next));
+}
+
+static void sign_with(struct yk_driver_port *port, const char *key)
+{
+    struct yk_auth theirs;
+
+    yk_auth_init(&theirs, yk_slice_of(key), yk_slice_of(""));
+    strcpy(port->key, theirs.key.fingerprint);
+}
+
+/* The source and the waiting port have done round 2. */
+static void start_rotation(const char *holders_key)
+{
+    start();
+    settings.encrypt = true;
+    sign_with(&holder, holders_key);
+    sign_with(&waiter, "new");
+    set_keys("old", "new");
+    pass(1);
+    set_keys("new", "old");
+    pass(100);
+    ck_assert(!binder.items[0].abandoned);
+}
+
+static void drop_old_key(void)
+{
+    set_keys("new", "");
+    pass(1);
+}
+
+START_TEST(a_former_member_loses_its_import_after_a_minute)
+{
+    start_rotation("old");
+    drop_old_key();
+    pass(59); /* it still seems live and active */
+    ck_assert(!binder.items[0].abandoned);
+    pass(1);
+    ck_assert(binder.items[0].abandoned && !binder.items[1].abandoned);
+    ck_assert_ptr_nonnull(strstr(logged, "1-1: ending its import: a site key was removed"));
+    binder.items[0].seen.status = YK_USBIP_EXPORT_FREE;
+    pass(1);
+    import(0, "127.0.0.9", 1); /* only the new key can have opened this one */
+    pass(100);
+    ck_assert(!binder.items[0].abandoned);
+}
+END_TEST
+
+START_TEST(a_member_that_is_silent_from_before_the_drop_keeps_its_import)
+{
+    start_rotation("new");
+    holder.is_live = false;
+    holder.state = YK_STATE_PENDING; /* so only its address explains the import */
+    drop_old_key();
+    pass(300);
+    ck_assert(!binder.items[0].abandoned);
+}
+END_TEST
+
+START_TEST(one_announcement_of_an_active_member_with_another_address_is_enough)
+{
+    start_rotation("old");
+    holder.address[3] = 7;
+    drop_old_key();
+    pass(50);
+    sign_with(&holder, "new");
+    pass(1);
+    holder.state = YK_STATE_PENDING;
+    pass(300);
+    ck_assert(!binder.items[0].abandoned);
+}
+END_TEST
+
+START_TEST(a_starved_source_listens_before_it_ends_an_import)
+{
+    start_rotation("old");
+    drop_old_key();
+    for (int i = 0; i < 10; i++) {
+        now += 600 * YK_SECOND;
+        pass(1);
+        ck_assert(!binder.items[0].abandoned);
+    }
+    sign_with(&holder, "new");
+    pass(300);
+    ck_assert(!binder.items[0].abandoned);
+}
+END_TEST
+
+START_TEST(a_member_explains_no_import_that_began_after_its_last_announcement)
+{
+    start_rotation("new");
+    holder.is_live = false;
+    import(1, "127.0.0.1", 1); /* a former member has taken its address */
+    pass(1);
+    drop_old_key();
+    pass(60);
+    ck_assert(!binder.items[0].abandoned && binder.items[1].abandoned);
+}
+END_TEST
+
+START_TEST(a_waiting_members_attempts_do_not_explain_the_import)
+{
+    char lasting[sizeof table];
+
+    start();
+    import(1, "127.0.0.1", 1); /* two at once: it is not known which has which */
+    settings.encrypt = true;
+    sign_with(&holder, "old");
+    sign_with(&waiter, "new");
+    set_keys("new", "old");
+    pass(1);
+    drop_old_key();
+    strcpy(lasting, table);
+    for (unsigned i = 0; i < 20; i++) {
+        strcpy(table, lasting);
+        import(0, "127.0.0.2", 2 + i);
+        binder.items[0].seen.urbs++;
+        pass(3);
+    }
+    ck_assert(binder.items[0].abandoned && binder.items[1].abandoned);
+}
+END_TEST
+
+START_TEST(a_device_that_another_program_has_bound_loses_its_socket)
+{
+    char text[8];
+
+    start_rotation("old");
+    binder.items[0].hold = YK_USBIP_NOT_OURS;
+    ck_assert_int_eq(mkdir(files_path("1-1"), 0700), 0);
+    files_text("1-1/usbip_sockfd", "");
+    drop_old_key();
+    pass(60);
+    ck_assert(yk_sysfs_line(text, sizeof text, "%s", files_path("1-1/usbip_sockfd")));
+    ck_assert_str_eq(text, "-1");
+}
+END_TEST
+
+START_TEST(a_plain_source_ignores_a_rotation)
+{
+    start_rotation("old");
+    settings.encrypt = false;
+    drop_old_key();
+    pass(300);
+    ck_assert(!binder.items[0].abandoned);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -269,6 +430,14 @@ int main(void)
         a_stranger_is_reported_and_keeps_its_import,
         nothing_is_freed_that_may_be_a_strangers,
         an_importer_over_ipv6_is_named,
+        a_former_member_loses_its_import_after_a_minute,
+        a_member_that_is_silent_from_before_the_drop_keeps_its_import,
+        one_announcement_of_an_active_member_with_another_address_is_enough,
+        a_starved_source_listens_before_it_ends_an_import,
+        a_member_explains_no_import_that_began_after_its_last_announcement,
+        a_waiting_members_attempts_do_not_explain_the_import,
+        a_device_that_another_program_has_bound_loses_its_socket,
+        a_plain_source_ignores_a_rotation,
         NULL,
     };
 

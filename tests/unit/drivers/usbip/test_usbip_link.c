@@ -8,6 +8,7 @@
 
 #include "drivers/link/link.h"
 #include "drivers/usbip/media.h"
+#include "drivers/usbip/source/link_source.h"
 #include "lib/suite.h"
 
 #define TRAFFIC ((size_t)6 << 20) /* more than all buffers on the way */
@@ -165,6 +166,73 @@ START_TEST(a_wrong_key_is_named_at_both_ends)
 }
 END_TEST
 
+static struct yk_auth source_auth;
+
+static struct yk_driver_credentials credentials(void *)
+{
+    return (struct yk_driver_credentials){&source_auth, ""};
+}
+
+static void ignore_log(void *, enum yk_log_level, const char *, ...)
+{
+}
+
+static void note_answer(void *answer, struct yk_link *link)
+{
+    *(int *)answer = (int)link->reply.answer;
+}
+
+static void note_no_answer(void *answer, struct yk_link *link, enum yk_link_end)
+{
+    if (link->stage == YK_LINK_HANDSHAKE) {
+        *(int *)answer = YK_LINK_ANSWERS;
+    }
+}
+
+/* Returns the answer to a port with the old key, or YK_LINK_ANSWERS for none. The source's second
+ * key becomes `next` during the handshake. */
+static int ask_during_reload(const char *next)
+{
+    static const struct yk_driver_env env = {
+        .site.node_id = "desk", .loop = &loop, .credentials = credentials, .log = ignore_log};
+    static struct yk_usbip_binder binder;
+    struct yk_link_source server;
+    struct sockaddr_in address = {};
+    socklen_t size = sizeof address;
+    struct yk_auth old;
+    struct yk_refusal why;
+    int answer = -1, client = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    struct yk_links links = {&loop, false, &answer, note_answer, note_no_answer, nullptr};
+
+    yk_auth_init(&old, yk_slice_of("old"), yk_slice_of(""));
+    yk_auth_init(&source_auth, yk_slice_of("new"), yk_slice_of("old"));
+    ck_assert_int_eq(uv_loop_init(&loop), 0);
+    yk_link_source_open(&server, &env, yk_usbip_paths, &binder, nullptr, nullptr);
+    ck_assert(yk_link_listen(&server.listener, 0, &why));
+    ck_assert_int_eq(getsockname(server.listener.fd, (struct sockaddr *)&address, &size), 0);
+    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    ck_assert_int_eq(connect(client, (struct sockaddr *)&address, size), 0);
+    ck_assert_ptr_nonnull(yk_link_start(&links, client, "127.0.0.1", &old, &request, &why));
+    while (server.listener.links.newest == nullptr) {
+        uv_run(&loop, UV_RUN_ONCE);
+    }
+    yk_auth_init(&source_auth, yk_slice_of("new"), yk_slice_of(next));
+    while (links.newest != nullptr || server.listener.links.newest != nullptr) {
+        uv_run(&loop, UV_RUN_ONCE);
+    }
+    yk_link_source_close(&server);
+    uv_run(&loop, UV_RUN_DEFAULT);
+    ck_assert_int_eq(uv_loop_close(&loop), 0);
+    return answer;
+}
+
+START_TEST(a_handshake_does_not_outlast_its_key)
+{
+    ck_assert_int_eq(ask_during_reload("old"), YK_LINK_NOT_EXPORTED);
+    ck_assert_int_eq(ask_during_reload(""), YK_LINK_ANSWERS);
+}
+END_TEST
+
 START_TEST(only_valid_messages_are_parsed)
 {
     const struct yk_link_request invalid[] = {
@@ -216,6 +284,7 @@ int main(void)
         both_directions_arrive_whole_and_neither_blocks_the_other,
         the_second_key_is_accepted_and_a_killed_process_is_reported,
         a_wrong_key_is_named_at_both_ends,
+        a_handshake_does_not_outlast_its_key,
         only_valid_messages_are_parsed,
         media_with_a_tls_port_are_never_plain,
         NULL,
