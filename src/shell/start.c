@@ -292,6 +292,9 @@ static int start_configured(const struct yk_config *config, const struct yk_star
     if (!load_keys(config, options->check, auth, &why)) {
         return refuse(&why);
     }
+    if (config->driver->follow_key != NULL) {
+        config->driver->follow_key(config->driver_self, auth->key.set);
+    }
     if (!yk_node_check_fit(config, auth, options->config, &why)) {
         status = refuse(&why);
     } else if (options->check) {

@@ -8,12 +8,13 @@ from lab import PATIENCE, LabError, wait_for
 VHCI = "/sys/devices/platform/vhci_hcd.0"
 HOST_DRIVER = "/sys/bus/usb/drivers/usbip-host"
 USE_S = 60 * PATIENCE  # a class driver of the importer may take its time
+PLAIN = {"usbipd": True, "encrypt": False}
 
 
 def export(building, *busids, guest=None, node_id="devices", **driver):
     """A producer of these devices, with a usbipd of its own unless told otherwise."""
     return building.node(guest or building.desk, node_id, "producer",
-                         {"type": "usbip", "usbipd": True, "busids": list(busids), **driver})
+                         {"type": "usbip", **PLAIN, "busids": list(busids), **driver})
 
 
 def importer(building, guest=None, node_id="seat"):

@@ -24,7 +24,7 @@ def wait_exports(node, *busids):
 
 def export_sockets(building, *sockets, node_id="devices", **driver):
     return building.node(
-        building.desk, node_id, "producer", {"type": "usbip", "usbipd": True, "sockets": list(sockets), **driver}
+        building.desk, node_id, "producer", {"type": "usbip", **usb.PLAIN, "sockets": list(sockets), **driver}
     )
 
 

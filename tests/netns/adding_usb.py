@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import signal
 import subprocess
 
 import agent
@@ -149,12 +150,16 @@ def test_encrypted_sources_need_no_usbipd_and_get_their_own_ports(lab):
 
 def test_encryption_needs_a_key_and_excludes_plain_sources(lab):
     box = desk(lab)
-    configure(box, "old", busids=["1-1"], usbipd=True)
+    configure(box, "old", busids=["1-1"], usbipd=True, encrypt=False)
     for words in ((), ("--encrypt",)):
         done = source(box, "a", "--socket", "1-2", *words)
         refused(done, 78, "old is not encrypted", "yoke change old --encrypt", "--plain")
-    configure(box, "old", busids=["1-1"], encrypt=True)
-    refused(source(box, "a", "--socket", "1-2", "--plain"), 78, "old is encrypted", "omit --plain")
+    for member in ("encrypt", "usbipd"):
+        configure(box, "old", busids=["1-1"], **{member: True})
+        refused(source(box, "a", "--socket", "1-2", "--plain"), 78, "old is encrypted", '"encrypt": false')
+        exits(source(box, "a", "--socket", "1-2", "--dry-run"), 0, f"beside a source with {member}")
+    box.write("old.json", written(box, "old") | {"psk_file": None})
+    refused(source(box, "a", "--socket", "1-2"), 78, "old is not encrypted")
     refused(source(box, "a", "--socket", "1-2", "--plain", "--encrypt"), 64, "cannot be combined")
     box.write("site.json", {"network": {"interface": "eth0"}, "psk_file": None})
     refused(source(box, "a", "--socket", "1-2", "--encrypt"), 78, "no key")
@@ -165,9 +170,9 @@ def test_a_source_is_plain_by_choice_or_in_an_open_site(lab):
     chosen = exits(source(box, "a", "--socket", "1-2", "--plain"), 0, "add")
     box.write("site.json", {"network": {"interface": "eth0"}, "psk_file": None})
     in_open_site = exits(source(box, "b", "--socket", "1-4"), 0, "add")
-    for node_id, done in (("a", chosen), ("b", in_open_site)):
+    for node_id, done, choice in (("a", chosen, False), ("b", in_open_site, None)):
         driver = written(box, node_id)["driver"]
-        equal((driver["usbipd"], "encrypt" in driver, WARNING in done.err), (True, False, True), node_id)
+        equal((driver["usbipd"], driver.get("encrypt"), WARNING in done.err), (True, choice, True), node_id)
     true(len(chosen.err.splitlines()) == 1 and "warning" not in chosen.out, repr(chosen))
 
 
@@ -181,6 +186,53 @@ def test_a_usbipd_is_reported_to_an_encrypted_source(lab):
     ).wait_log("ready")
     done = exits(source(box, "a", "--socket", "1-2"), 0, "add")
     true("usbipd is running" in done.err and "systemctl disable --now usbipd.service" in done.err, done.err)
+
+
+def test_a_stored_source_follows_its_key_at_each_start(lab):
+    box = desk(lab)
+    bus = box.host.root / "sys/bus/usb"
+    (bus / "drivers/usbip-host").mkdir(parents=True)
+    (bus / "drivers/usbip-host/match_busid").write_text("1-1\n")
+    (bus / "devices/1-1/usbip_status").write_text("1\n")
+    (bus / "devices/1-1/driver").symlink_to("../../drivers/usbip-host")
+    for name, script in (("usbip", "echo '        1-1: Keys'"), ("usbipd", "exec sleep 1000")):
+        (box.host.root / "run" / name).write_text(f"#!/bin/sh\n{script}\n")
+        (box.host.root / "run" / name).chmod(0o755)
+    driver = {"type": "usbip", "busids": ["1-1"], "usbipd": True}
+    media = {"host": "10.0.5.3", "port": 3250, "busids": ["1-1"]}  # which "encrypt": true refuses
+    stored = agent.Agent(box.host, "stored", "producer", "usb", driver=driver, media=media, psk=False)
+
+    def expect(transport):
+        me = stored.wait_status("active", lambda status: status["self"]["state"] == "active")["self"]
+        equal(me["media"], {"host": "10.0.5.3", transport: 3250, "busids": ["1-1"]}, "the media")
+
+    stored.start(env=box.env)
+    expect("port")
+    stored.config["psk_file"] = str(agent.key_file(lab.agent_dir))
+    stored.write_config()
+    before = stored.config_file.read_bytes()
+    stored.process.signal(signal.SIGHUP)
+    stored.process.wait_log("configuration reloaded: key")
+    expect("port")
+    stored.stop()
+    stored.start(env=box.env)
+    expect("tls_port")
+    equal(stored.config_file.read_bytes(), before, "the file")
+    (box.host.root / "run/usbip").rename(box.host.root / "run/elsewhere")
+    for name in ("nsenter", "setpriv"):
+        (lab.dir / name).symlink_to(shutil.which(name))
+    check = stored.yoke("agent", "--check", env={"PATH": str(lab.dir)})
+    true("usbip: " in check.out and "program usbip" not in check.out, repr(check))
+    (box.host.root / "run/elsewhere").rename(box.host.root / "run/usbip")
+    daemon = box.host.spawn("usbipd", ["sh", "-c", "printf usbipd >/proc/$$/comm; read line"], stdin=subprocess.PIPE)
+    remedy = '"encrypt": false in every USB source of this host and restart them'
+    stored.wait_status("names the remedy", lambda status: remedy in (status["self"]["err"] or ""))
+    daemon.kill()
+    stored.stop()
+    driver["encrypt"] = False
+    stored.write_config()
+    stored.start(env=box.env)
+    expect("port")
 
 
 def test_a_terminal_lists_sockets_and_asks_only_for_the_devices(lab):

@@ -358,15 +358,36 @@ def test_a_usb_source_keeps_its_port_and_its_own_devices(lab: Lab) -> None:
     host.changed("--socket", "1-1", "--reset", "device")
     (host.host.root / "run/bin/usbip").touch(0o755)
     for words, transport in (
-        ("--socket 1-1,1-4 --reset encrypt", "encrypt"),
-        ("--plain", "usbipd"),
-        ("--name Bench", "usbipd"),
-        ("--reset encrypt", "encrypt"),
+        ("--socket 1-1,1-4 --reset encrypt", {"encrypt": True}),
+        ("--plain", {"usbipd": True, "encrypt": False}),
+        ("--name Bench", {"usbipd": True, "encrypt": False}),
+        ("--reset encrypt", {"encrypt": True}),
     ):
         equal(
             host.changed(*words.split())["driver"],
-            {"type": "usbip", "sockets": ["1-1", "1-4"], transport: True, "port": 3250},
+            {"type": "usbip", "sockets": ["1-1", "1-4"], **transport, "port": 3250},
             f"the driver after {words}",
+        )
+
+
+def test_a_stored_usb_source_keeps_its_transport_until_one_is_chosen(lab: Lab) -> None:
+    host = Host(lab)
+    (host.host.root / "run/bin/usbip").touch(0o755)
+    common, follows, plain = {"type": "usbip", "busids": ["1-1"]}, {"usbipd": True}, {"usbipd": True, "encrypt": False}
+    for stored, words, after, warns, site in (
+        (follows, "--name Bench", follows, False, {}),
+        (follows, "--plain", plain, True, {}),
+        (follows, "--encrypt", {"encrypt": True}, False, {}),
+        ({}, "--plain", {}, False, {}),  # it uses the owner's usbipd
+        (follows, "--plain", plain, False, {"psk_file": None}),
+        (plain, "--reset encrypt", follows, False, {"psk_file": None}),
+    ):
+        host.configure("producer", common | stored, **site)
+        done = exits(host.change(*words.split()), 0, words)
+        equal(
+            (json.loads((host.etc / "a.json").read_text())["driver"], "the source is plain" in done.err),
+            (common | after, warns),
+            f"{stored} after {words} with {site}",
         )
 
 

@@ -31,6 +31,7 @@ struct source {
 
 struct host {
     const struct yk_network *network;
+    bool has_key; /* for a node whose file has no "psk_file" */
     struct source added, *others;
     struct source former; /* the same node before a change; else zeroed */
     size_t other_count;
@@ -51,6 +52,14 @@ static bool read_settings(struct source *source, const json_t *driver, struct yk
     return true;
 }
 
+static bool is_file_encrypted(const struct host *host, const json_t *root)
+{
+    const json_t *own_key = json_object_get(root, "psk_file");
+
+    return yk_usbip_is_encrypted(json_object_get(root, "driver"),
+                                 own_key != nullptr ? json_is_string(own_key) : host->has_key);
+}
+
 /* A source with invalid settings still counts, because it may be repaired. */
 static void add_other(struct host *host, const struct yk_known_node *node)
 {
@@ -67,7 +76,7 @@ static void add_other(struct host *host, const struct yk_known_node *node)
         other->port = YK_USBIP_TCP_PORT;
         json_unpack(root, "{s:{s:i}}", "media", "port", &other->port);
         json_unpack(driver, "{s:i}", "port", &other->port);
-        other->is_encrypted = json_is_true(json_object_get(driver, "encrypt"));
+        other->is_encrypted = is_file_encrypted(host, root);
         read_settings(other, driver, &ignored);
     }
     json_decref(root);
@@ -304,26 +313,30 @@ static bool check_plain(const struct host *host)
     if (encrypted != NULL) {
         return yk_refuse(host->why, YK_EXIT_CONFIG,
                          "the USB source %s is encrypted, and a usbipd would serve its devices "
-                         "to anyone; omit --plain, or first replace \"encrypt\": true with "
+                         "to anyone; omit --plain, or first set \"encrypt\": false and "
                          "\"usbipd\": true in %s and restart its agent",
                          encrypted->id.text, encrypted->file);
     }
     return yk_draft_need_package(yk_file_is_program(yk_usbip_paths->tool), "usbip", host->why);
 }
 
-static bool was_encrypted(const struct yk_draft *draft)
+/* Only --plain ends the encryption. A source that uses the owner's usbipd is plain already. */
+static void write_transport(struct yk_draft *draft, const struct yk_options *options, bool has_key)
 {
-    return json_is_true(yk_draft_before(draft, "driver", "encrypt"));
-}
+    json_t *driver = draft->driver;
+    bool is_new = draft->before == NULL;
+    bool gets_default = !options->plain && (is_new || yk_option_is_reset(options, "--encrypt"));
 
-/* Only --plain ends the encryption. */
-static bool gets_encryption(const struct yk_draft *draft, const struct yk_options *options,
-                            bool has_key)
-{
-    bool gets_default = draft->before == NULL || yk_option_is_reset(options, "--encrypt");
-
-    return !options->plain &&
-           (options->encrypt || was_encrypted(draft) || (gets_default && has_key));
+    if (options->encrypt || (gets_default && has_key)) {
+        json_object_del(driver, "usbipd");
+        json_object_set_new(driver, "encrypt", json_true());
+    } else if (options->plain && (is_new || yk_usbip_is_encrypted(driver, true))) {
+        json_object_update_new(driver, json_pack("{s:b, s:b}", "usbipd", true, "encrypt", false));
+    } else if (is_new) {
+        json_object_set_new(driver, "usbipd", json_true());
+    } else if (gets_default && json_is_false(json_object_get(driver, "encrypt"))) {
+        json_object_del(driver, "encrypt");
+    }
 }
 
 /* The source keeps its port. The caller has locked the inventory. */
@@ -336,11 +349,9 @@ static bool fit_change(struct host *host, struct yk_draft *draft, const struct y
     if ((options->devices != NULL || options->sockets != NULL) && !check_devices(host)) {
         return false;
     }
-    if (is_encrypted == was_encrypted(draft)) {
+    if (is_encrypted == is_file_encrypted(host, draft->before)) {
         return true;
     }
-    json_object_del(draft->driver, is_encrypted ? "usbipd" : "encrypt");
-    json_object_set_new(draft->driver, is_encrypted ? "encrypt" : "usbipd", json_true());
     yk_usb_host_warn_plain(draft);
     return is_encrypted ? check_encrypted(host, false) : check_plain(host);
 }
@@ -348,12 +359,14 @@ static bool fit_change(struct host *host, struct yk_draft *draft, const struct y
 bool yk_usb_host_fit(struct yk_draft *draft, const struct yk_options *options,
                      const struct yk_network *network, bool has_key, struct yk_refusal *why)
 {
-    struct host host = {.network = network, .why = why};
-    bool is_encrypted = gets_encryption(draft, options, has_key), good;
+    struct host host = {.network = network, .has_key = has_key, .why = why};
+    bool is_encrypted, good;
 
     if (!draft->is_usb_source) {
         return true;
     }
+    write_transport(draft, options, has_key);
+    is_encrypted = is_file_encrypted(&host, draft->document);
     good = read_settings(&host.added, draft->driver, why) &&
            (draft->before != NULL || yk_inventory_lock(why)) && load_others(&host, draft->file);
     if (good && draft->before != NULL) {
@@ -361,9 +374,7 @@ bool yk_usb_host_fit(struct yk_draft *draft, const struct yk_options *options,
     } else if (good) {
         good = check_devices(&host) &&
                (is_encrypted ? check_encrypted(&host, true) : check_plain(&host));
-        json_object_update_new(draft->driver,
-                               json_pack("{s:b, s:i}", is_encrypted ? "encrypt" : "usbipd", true,
-                                         "port", find_port(&host)));
+        json_object_set_new(draft->driver, "port", json_integer(find_port(&host)));
     }
     free(host.others);
     return good;
@@ -371,7 +382,7 @@ bool yk_usb_host_fit(struct yk_draft *draft, const struct yk_options *options,
 
 void yk_usb_host_warn_plain(const struct yk_draft *draft)
 {
-    if (draft->is_usb_source && json_object_get(draft->driver, "encrypt") == NULL) {
+    if (draft->is_usb_source && !json_is_true(json_object_get(draft->driver, "encrypt"))) {
         yk_print_error(
             "warning: the source is plain, so anyone on the network can attach and read these "
             "devices; to encrypt later, " HOW_TO_ENCRYPT,

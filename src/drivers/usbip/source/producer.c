@@ -391,6 +391,13 @@ static bool check_media(void *context, struct yk_slice media, struct yk_refusal 
     return yk_usbip_settings_media(&self->settings, media, why);
 }
 
+static void follow_key(void *context, bool has_key)
+{
+    struct producer *self = context;
+
+    yk_usbip_settings_follow_key(&self->settings, has_key);
+}
+
 static const char *longest_media(void *context, bool has_key)
 {
     struct producer *self = context;
@@ -440,6 +447,7 @@ const struct yk_driver_ops yk_driver_usbip_producer = {
     .stop_limit_ms = YK_USBIP_STOP_LIMIT_MS,
     .parse = parse,
     .check_media = check_media,
+    .follow_key = follow_key,
     .longest_media = longest_media,
     .needs_key = needs_key,
     .survey = survey,

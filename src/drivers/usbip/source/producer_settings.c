@@ -167,6 +167,16 @@ static bool parse_boolean(bool *out, const json_t *config, const char *name, str
     return true;
 }
 
+bool yk_usbip_is_encrypted(const json_t *config, bool has_key)
+{
+    const json_t *choice = json_object_get(config, "encrypt");
+
+    if (choice != nullptr) {
+        return json_is_true(choice);
+    }
+    return has_key && json_is_true(json_object_get(config, "usbipd"));
+}
+
 bool yk_usbip_settings_parse(struct yk_usbip_settings *settings, const json_t *config,
                              const struct yk_driver_facts *site, struct yk_refusal *why)
 {
@@ -191,8 +201,17 @@ bool yk_usbip_settings_parse(struct yk_usbip_settings *settings, const json_t *c
                          JSON_PATH ".usbipd: true would serve the devices of an encrypted source "
                                    "unencrypted; remove \"usbipd\" or \"encrypt\"");
     }
+    settings->encrypts_with_key = yk_usbip_is_encrypted(config, true);
     settings->port = (uint16_t)port; /* 0: not set yet */
     return true;
+}
+
+void yk_usbip_settings_follow_key(struct yk_usbip_settings *settings, bool has_key)
+{
+    if (has_key && settings->encrypts_with_key) {
+        settings->encrypt = true;
+        settings->usbipd = false;
+    }
 }
 
 static bool contradicts(const struct yk_usbip_settings *settings,

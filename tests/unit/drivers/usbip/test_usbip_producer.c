@@ -79,6 +79,29 @@ START_TEST(sockets_go_with_or_without_busids)
 }
 END_TEST
 
+START_TEST(a_key_encrypts_a_source_that_has_not_chosen_and_would_start_usbipd)
+{
+    static const struct {
+        const char *config;
+        bool has_key, encrypt, usbipd;
+    } rows[] = {
+        {"{\"busids\":[\"1-1\"],\"usbipd\":true}", true, true, false},
+        {"{\"busids\":[\"1-1\"],\"usbipd\":true}", false, false, true},
+        {"{\"busids\":[\"1-1\"],\"usbipd\":true,\"encrypt\":false}", true, false, true},
+        {"{\"busids\":[\"1-1\"],\"usbipd\":false}", true, false, false},
+        {"{\"busids\":[\"1-1\"]}", true, false, false},
+        {"{\"busids\":[\"1-1\"],\"encrypt\":true}", false, true, false},
+    };
+
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        ck_assert(parse(rows[i].config));
+        yk_usbip_settings_follow_key(&settings, rows[i].has_key);
+        ck_assert_msg(settings.encrypt == rows[i].encrypt && settings.usbipd == rows[i].usbipd,
+                      "row %zu", i);
+    }
+}
+END_TEST
+
 START_TEST(what_is_wrong_is_refused_with_place_value_and_remedy)
 {
     static const char *const wrong[][2] = {
@@ -797,6 +820,7 @@ int main(void)
         only_busids_are_required,
         a_device_may_have_vendor_product_and_serial,
         sockets_go_with_or_without_busids,
+        a_key_encrypts_a_source_that_has_not_chosen_and_would_start_usbipd,
         what_is_wrong_is_refused_with_place_value_and_remedy,
         configured_media_must_be_what_the_driver_would_make,
         the_table_is_read_by_words,
