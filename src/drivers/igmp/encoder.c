@@ -15,8 +15,6 @@
 #include "media/source_kind.h"
 #include "media/web.h"
 
-/* The log names what was heard within a second. */
-#define LISTENING_MS ((YK_LISTEN_TIME + YK_SECOND) / YK_MS)
 #define HUNG_S 30
 #define HUNG_AT_START_S 120 /* a browser may take 90 s to start and load its page */
 #define RESTART_MS 1000
@@ -29,7 +27,6 @@ struct yk_igmp_encoder {
     uv_timer_t timer;
     uv_poll_t *connection; /* NULL: there is no encoder */
     int fd;                /* the connection's socket */
-    bool may_start;
     bool wants_restart;
     struct yk_retry retry;
     bool has_sent;
@@ -63,7 +60,6 @@ static void on_timer(uv_timer_t *timer)
 {
     struct yk_igmp_encoder *encoder = timer->data;
 
-    encoder->may_start = true;
     encoder->status.is_sending = false;
     encoder->changed(encoder->owner);
 }
@@ -130,7 +126,6 @@ struct yk_igmp_encoder *yk_igmp_encoder_open(uv_loop_t *loop, void *owner,
         encoder->tuned = tuned;
         uv_timer_init(loop, &encoder->timer);
         encoder->timer.data = encoder;
-        uv_timer_start(&encoder->timer, on_timer, LISTENING_MS, 0);
     }
     return encoder;
 }
@@ -139,11 +134,6 @@ void yk_igmp_encoder_close(struct yk_igmp_encoder *encoder)
 {
     disconnect(encoder);
     uv_close((uv_handle_t *)&encoder->timer, free_encoder);
-}
-
-bool yk_igmp_encoder_may_start(const struct yk_igmp_encoder *encoder)
-{
-    return encoder->may_start;
 }
 
 bool yk_igmp_encoder_pop_restart(struct yk_igmp_encoder *encoder)

@@ -15,16 +15,13 @@
 
 struct yk_igmp_encoder;
 
-/* `changed` is called from the loop when the answer of one of the next three functions has changed.
+/* `changed` is called from the loop when the answer of one of the next two functions has changed.
  * NULL when there is no memory. */
 struct yk_igmp_encoder *yk_igmp_encoder_open(uv_loop_t *loop, void *owner,
                                              void (*changed)(void *owner), yk_driver_tuned *tuned);
 /* The loop has to run once more, to free the memory. */
 void yk_igmp_encoder_close(struct yk_igmp_encoder *encoder);
 
-/* False until all other producers have had the time to announce themselves. So the log says which
- * of them has the same group before two encoders send to it. */
-bool yk_igmp_encoder_may_start(const struct yk_igmp_encoder *encoder);
 /* True once, after the pause of yk_igmp_encoder_restart_soon. */
 bool yk_igmp_encoder_pop_restart(struct yk_igmp_encoder *encoder);
 /* The latest status of the encoder that was started last. */

@@ -86,9 +86,6 @@ static bool is_running(const struct yk_igmp *self, yk_faults *faults, struct yk_
     if (!has_command(self)) {
         return true;
     }
-    if (self->encoder != NULL && !yk_igmp_encoder_may_start(self->encoder)) {
-        return yk_refuse(why, YK_EXIT_CONFIG, "checking that no other source uses this group");
-    }
     if (self->process == NULL) {
         return yk_refuse(why, YK_EXIT_CONFIG, "no stream process; restarting it");
     }

@@ -191,8 +191,7 @@ static bool ensure_process(struct yk_igmp *self)
     const char **argv;
     bool ok;
 
-    if (self->process != NULL ||
-        (self->encoder != NULL && !yk_igmp_encoder_may_start(self->encoder))) {
+    if (self->process != NULL) {
         return true; /* when a process is ending, its end starts a new one */
     }
     snprintf(program, sizeof program, "%u", self->media.program);

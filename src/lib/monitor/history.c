@@ -9,7 +9,7 @@
 #include "monitor/history_silence.h"
 #include "monitor/other_keys.h"
 
-#define START_TIME (5 * YK_SECOND) /* yoke's encoder first listens for other senders */
+#define START_TIME (5 * YK_SECOND) /* to open an input, or to wait for a keyframe */
 
 /* Each slot of the peer table has one. */
 struct record {

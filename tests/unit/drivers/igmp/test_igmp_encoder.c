@@ -8,8 +8,6 @@
 #include "lib/suite.h"
 #include "unit/igmp_rig.h"
 
-#define LISTENING_MIN_MS 2500 /* within which a live node announces itself */
-
 static uv_loop_t loop;
 static struct yk_igmp_encoder *encoder;
 static unsigned changes;
@@ -48,19 +46,6 @@ static void wait_for_change(void)
         uv_run(&loop, UV_RUN_ONCE);
     }
 }
-
-START_TEST(it_may_start_when_all_others_had_the_time_to_announce_themselves)
-{
-    uint64_t start = uv_hrtime();
-
-    open_encoder();
-    ck_assert(!yk_igmp_encoder_may_start(encoder));
-    wait_for_change();
-    ck_assert(yk_igmp_encoder_may_start(encoder));
-    ck_assert_uint_ge((uv_hrtime() - start) / 1000000, LISTENING_MIN_MS);
-    close_encoder();
-}
-END_TEST
 
 START_TEST(it_sends_while_it_reports_that)
 {
@@ -162,8 +147,6 @@ START_TEST(a_host_without_the_encoder_says_which_package_is_missing)
     rig_open(&rig, &yk_driver_igmp,
              "{\"type\": \"igmp\", \"interface\": \"eth1\", \"source\": \"test\"}", &rig_producer);
     rig_attach(&rig, IGMP_MEDIA);
-    ck_assert_int_eq(rig.status, YK_REPORT_PENDING);
-    igmp_expect_detail(&rig, "checking that no other source uses this group");
     yk_driver_igmp.refresh(rig.self); /* nobody is there */
     rig_wait(&rig, YK_REPORT_ERROR);
     igmp_expect_detail(&rig, "cannot start \"yoke-encoder\": No such file or directory; install "
@@ -223,7 +206,6 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {
-        it_may_start_when_all_others_had_the_time_to_announce_themselves,
         it_sends_while_it_reports_that,
         a_fault_is_reported_and_cleared_by_a_running_encoder,
         the_last_fault_survives_an_exit_with_unread_requests,
