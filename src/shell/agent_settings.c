@@ -136,15 +136,24 @@ static bool is_off_hours(const struct yk_peer *source)
            yk_faults_has(source->faults, YK_FAULT_OFF_HOURS);
 }
 
-/* A source that has only timed out may still be sending, so it remains usable. */
-static struct yk_slice fallback_media(const struct yk_node_view *view)
+/* A source that has only timed out may still be sending, so it remains usable. A copy of it does not
+ * replace the picture that is shown. */
+static struct yk_slice fallback_media(const struct yk_agent_settings *settings,
+                                      const struct yk_node_view *view)
 {
     const struct yk_id *fallback = &view->settings->fallback, *paired = &view->pairing->producer;
     const struct yk_peer *peer = fallback->size > 0 ? yk_peers_find(view->peers, fallback) : NULL;
 
-    if (peer == NULL || paired->size == 0 || yk_id_equal(fallback, paired) || is_off_hours(peer) ||
-        peer->presence == YK_PRESENCE_GONE || peer->role != YK_ROLE_PRODUCER ||
-        peer->kind != view->options->kind || !yk_reaches(yk_peer_place(peer), YK_OWN_NETWORK)) {
+    if (peer == NULL || paired->size == 0 || yk_id_equal(fallback, paired)) {
+        return (struct yk_slice){NULL, 0};
+    }
+    if (yk_id_equal(&settings->traits.traits.showing, fallback) &&
+        uv_hrtime() < peer->rival_until) {
+        return (struct yk_slice){settings->fallback, settings->fallback_size};
+    }
+    if (is_off_hours(peer) || peer->presence == YK_PRESENCE_GONE ||
+        peer->role != YK_ROLE_PRODUCER || peer->kind != view->options->kind ||
+        !yk_reaches(yk_peer_place(peer), YK_OWN_NETWORK)) {
         return (struct yk_slice){NULL, 0};
     }
     return yk_peer_text(peer).media;
@@ -153,7 +162,7 @@ static struct yk_slice fallback_media(const struct yk_node_view *view)
 static void stand_by(struct yk_agent_node *node, const struct yk_node_view *view)
 {
     struct yk_agent_settings *settings = &node->settings;
-    struct yk_slice media = fallback_media(view);
+    struct yk_slice media = fallback_media(settings, view);
     bool is_off = is_off_hours(yk_peers_find(view->peers, &view->pairing->producer));
 
     if (node->host.ops->stand_by == NULL ||
@@ -164,7 +173,7 @@ static void stand_by(struct yk_agent_node *node, const struct yk_node_view *view
     settings->is_off_hours = is_off;
     settings->fallback_size = media.size;
     if (media.size > 0) {
-        memcpy(settings->fallback, media.data, media.size);
+        memmove(settings->fallback, media.data, media.size);
     }
     node->host.ops->stand_by(node->host.self, media, is_off);
 }

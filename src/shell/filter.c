@@ -178,6 +178,15 @@ static bool needs_event(const struct yk_filter *filter, const struct yk_filter_n
                                        yk_peers_find(node->peers, &filter->target) != NULL);
 }
 
+/* The node has the higher numbers of a copy of its source, and must know that the original still runs. */
+static bool is_from_rival(const struct yk_frame *frame, const struct yk_filter_node *node)
+{
+    const struct yk_peer *peer = yk_peers_find(node->peers, &frame->origin);
+
+    return frame->type == YK_TYPE_ANN && follows(node, &frame->origin) && peer != NULL &&
+           peer->presence == YK_PRESENCE_LIVE && yk_peer_is_other_host(peer, &frame->as.ann);
+}
+
 bool yk_filter_passes(const struct yk_filter *filter, const struct yk_filter_node *node)
 {
     const struct yk_frame *frame = &filter->frame;
@@ -186,7 +195,7 @@ bool yk_filter_passes(const struct yk_filter *filter, const struct yk_filter_nod
         return true; /* even a stale frame can reveal an ID conflict */
     }
     if (!filter->is_accepted) {
-        return false;
+        return is_from_rival(frame, node);
     }
     switch (frame->type) {
     case YK_TYPE_ANN:

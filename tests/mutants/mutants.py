@@ -238,10 +238,13 @@ MUTANTS = [
      "consumer->readiness == YK_READINESS_READY) {\n        yk_attachment_status",
      "consumer->readiness == YK_READINESS_READY || consumer->readiness == YK_READINESS_ABSENT) {\n"
      "        yk_attachment_status"),
-    ("changed-media-not-noticed", "site/peers.c",
-     "!yk_slice_equal(media, yk_peer_text(peer).media);", "media.size != peer->media_size;"),
+    ("changed-media-not-noticed", "node/consumer.c",
+     "(struct yk_slice){attachment->media, attachment->media_size});",
+     "(struct yk_slice){yk_peer_text(peer).media.data, attachment->media_size});"),
     ("return-of-the-producer-not-noticed", "node/consumer.c",
-     "    } else if (renewed || before != YK_READINESS_READY) {", "    } else if (renewed) {"),
+     "renewed || before != YK_READINESS_READY ||", "renewed ||"),
+    ("copy-replaces-the-picture", "node/consumer.c", "if (keeps_picture(consumer, peer, outbox->now)) {",
+     "if (keeps_picture(consumer, peer, YK_TIME_NEVER)) {"),
     # what is said
     ("silent-for-too-long-is-live", "site/peers.c",
      "now < timeout_of(peers, peer)", "now < peer->last_ann + 2 * YK_PEER_TIMEOUT"),

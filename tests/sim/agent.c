@@ -515,7 +515,8 @@ void agent_boot(struct world *world, struct agent *agent)
     agent->past_ahead = agent->stamped_ms > input.as.start.wall_ns / (int64_t)YK_MS;
     input.as.start.state = agent->disk.seen;
     input.as.start.settings = &agent->settings.seen;
-    agent->settings.traits_wait = agent->settings.traits.can != 0;
+    agent->settings.traits_wait =
+        agent->settings.traits.can != 0 || agent->role == YK_ROLE_PRODUCER;
     if (input.as.start.wall_ns > agent->disk.seen_at) {
         input.as.start.state_age = (yk_time)(input.as.start.wall_ns - agent->disk.seen_at);
     }

@@ -2,7 +2,7 @@
  * consumer is active only while the driver proves it for the present call; a changed producer is
  * first announced as pending; an old route is released, and the release confirmed, before
  * another one is attached; a picture that plays is not interrupted because its producer is
- * silent, stops or restarts; a switch that no attach follows parks, and nothing else does. */
+ * silent, stops, restarts or has a copy; a switch that no attach follows parks, and nothing else does. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -138,6 +138,17 @@ static bool plays_on(const struct record *record, const struct world *world,
            yk_slice_equal(received->media_ann->frame.as.ann.media, media_of(record));
 }
 
+/* True when the picture works, and the host that it is from may still send it. */
+static bool has_rival(const struct record *record, const struct world *world,
+                      const struct agent *agent, const struct step *step)
+{
+    const struct received *received = producer_heard(world, agent);
+
+    return agent->kind == YK_KIND_HDMI && record->evidence && received != NULL &&
+           yk_id_equal(&step->pairing_before.producer, &agent->view.pairing->producer) &&
+           step->input->now < received->rival_until && world->agent_count <= world->plan.tracked;
+}
+
 static void see_switch(struct record *record, const struct agent *agent, yk_time now)
 {
     if (record->shown.size == 0 || yk_id_equal(&record->shown, &agent->view.pairing->producer)) {
@@ -186,6 +197,8 @@ static void see_detach(struct record *record, struct world *world, const struct 
                "picture-outlives", agent, "a producer lets go without being stopped");
     check_that(world, reason == YK_DETACH_STOP || !plays_on(record, world, agent, step),
                "picture-outlives", agent, "a picture that plays is torn down");
+    check_that(world, reason == YK_DETACH_STOP || !has_rival(record, world, agent, step),
+               "picture-outlives-a-copy", agent, "a second sender replaces a working picture");
     /* A first call may also answer a driver that claims to hold something. */
     if (record->question == ASKED_ATTACH ||
         (record->question == ASKED_NOTHING ? step->input->kind != YK_INPUT_REPORT
@@ -213,6 +226,9 @@ static void see_consumer_active(const struct record *record, struct world *world
                "announces active and its producer is not there");
     check_that(world, record->ticked < received->at + YK_PEER_TIMEOUT, "active-evidence", agent,
                "announces active and its producer has been silent for too long");
+    if (agent->kind == YK_KIND_HDMI && received->at < received->rival_until) {
+        return; /* it keeps the picture of the other host */
+    }
     check_that(world,
                ann->role == YK_ROLE_PRODUCER && ann->kind == agent->kind && ann->media.size > 0,
                "active-evidence", agent, "announces active with a producer that it cannot show");

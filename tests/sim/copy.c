@@ -13,10 +13,28 @@ void copy_runs(struct world *world, struct agent *agent, const struct item *item
     copy_sends(world, agent);
 }
 
-/* Sends events only: they tell nothing wrong of the node, and have numbers as all frames. */
+/* The copy of a producer announces media of its own from another host. That of a consumer sends
+ * events, which tell nothing wrong of the node, and have numbers as all frames. */
+static void describe_copy(struct yk_frame *frame, const struct agent *agent)
+{
+    if (agent->role == YK_ROLE_CONSUMER) {
+        frame->type = YK_TYPE_EVT;
+        frame->as.evt.event = YK_EVENT_STARTED;
+        frame->as.evt.detail = yk_slice_of("{}");
+        return;
+    }
+    frame->type = YK_TYPE_ANN;
+    frame->as.ann = (struct yk_ann){.role = agent->role,
+                                    .kind = agent->kind,
+                                    .name = yk_slice_of("copy"),
+                                    .state = YK_STATE_ACTIVE,
+                                    .media = yk_slice_of("{\"copy\":true}"),
+                                    .traits.address = {{10, 2, 0, (uint8_t)agent->number}, 8}};
+}
+
 void copy_sends(struct world *world, struct agent *agent)
 {
-    struct yk_frame frame = {.type = YK_TYPE_EVT, .origin = agent->id};
+    struct yk_frame frame = {.origin = agent->id};
     uint8_t bytes[YK_FRAME_MAX];
     struct sent *sent;
 
@@ -26,8 +44,7 @@ void copy_sends(struct world *world, struct agent *agent)
     agent->knows_copy = false;
     frame.seq = ++agent->copy_seq;
     frame.ts_ms = (CLOCK_EPOCH_NS + (int64_t)world->now) / (int64_t)YK_MS;
-    frame.as.evt.event = YK_EVENT_STARTED;
-    frame.as.evt.detail = yk_slice_of("{}");
+    describe_copy(&frame, agent);
     sent = sent_make(&agent->keys, agent->number, ++world->sent_count,
                      (struct yk_slice){bytes, yk_frame_encode(&frame, &agent->keys.auth, bytes)});
     check_that(world, sent != NULL, "encodes", agent, "the frame of a copy is not well-formed");

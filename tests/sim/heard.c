@@ -58,16 +58,36 @@ void heard_boot(struct heard_all *all, const struct world *world, const struct a
     }
 }
 
+static bool is_from_other_host(const struct received *received, const struct sent *sent)
+{
+    if (sent->frame.type != YK_TYPE_ANN || received->ann == NULL) {
+        return false;
+    }
+
+    const uint8_t *known = received->ann->frame.as.ann.traits.address.ip;
+    const uint8_t *stated = sent->frame.as.ann.traits.address.ip;
+
+    return known[0] != 0 && stated[0] != 0 && known[1] != stated[1];
+}
+
 void heard_step(struct heard_all *all, const struct agent *agent, const struct step *step)
 {
     struct sent *sent = step->datagram != NULL ? step->datagram->sent : NULL;
     struct received *received;
 
-    if (sent == NULL || step->verdict != YK_DROP_NONE || sent->origin >= all->count ||
-        sent->origin == agent->number) {
+    if (sent == NULL || sent->origin >= all->count || sent->origin == agent->number) {
         return;
     }
     received = &row_of(all, agent)[sent->origin];
+    if (step->verdict == YK_DROP_STALE && is_from_other_host(received, sent)) {
+        received->rival_until = step->input->now + YK_SOURCE_HOLD;
+    }
+    if (step->verdict != YK_DROP_NONE) {
+        return;
+    }
+    if (!received->gone && is_from_other_host(received, sent)) {
+        received->rival_until = received->at + YK_SOURCE_HOLD;
+    }
     if (sent->frame.type == YK_TYPE_ANN) {
         keep(&received->ann, sent);
         if (sent->frame.as.ann.media.size > 0) {

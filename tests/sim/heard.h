@@ -8,7 +8,8 @@ struct received {
     struct sent *ann;       /* the last announcement, or NULL */
     struct sent *media_ann; /* the last one with media */
     yk_time at;             /* time of the last announcement, by the receiver's clock */
-    bool gone;              /* a bye came after that */
+    yk_time rival_until; /* two hosts have announced it, and the other may still send until then */
+    bool gone;           /* a bye came after that */
 };
 
 struct heard_all;

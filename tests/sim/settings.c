@@ -17,6 +17,9 @@ void settings_init(const struct world *world, struct agent *agent)
     struct dice *dice = &settings->dice;
 
     *dice = dice_of(world->plan.seed, 6000 + agent->number);
+    if (agent->role == YK_ROLE_PRODUCER) { /* tells it from its copy */
+        settings->traits.address = (struct yk_host_address){{10, 1, 0, (uint8_t)agent->number}, 8};
+    }
     if (!has_settings(world) || dice_chance(dice, 150)) {
         return;
     }

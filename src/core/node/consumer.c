@@ -48,6 +48,21 @@ static void report_mismatch(const struct yk_consumer *consumer, struct yk_outbox
                     (struct yk_slice){status.err, status.err_size});
 }
 
+static bool has_other_media(const struct yk_attachment *attachment, const struct yk_peer *peer)
+{
+    return !yk_slice_equal(yk_peer_text(peer).media,
+                           (struct yk_slice){attachment->media, attachment->media_size});
+}
+
+/* A copy of the producer must not replace a working picture (docs/protocol.md#consumer). */
+static bool keeps_picture(const struct yk_consumer *consumer, const struct yk_peer *peer,
+                          yk_time now)
+{
+    return consumer->kind == YK_KIND_HDMI && consumer->attachment.phase == YK_ATTACHMENT_ATTACHED &&
+           peer != NULL && peer->presence == YK_PRESENCE_LIVE && now < peer->rival_until &&
+           has_other_media(&consumer->attachment, peer);
+}
+
 /* Attaches or releases according to what is known of the producer. `renewed`: attach again even if
  * the same media seems to be attached. */
 static void follow_producer(struct yk_consumer *consumer, bool renewed,
@@ -58,7 +73,9 @@ static void follow_producer(struct yk_consumer *consumer, bool renewed,
     struct yk_peer_text text;
 
     consumer->readiness = find_readiness(consumer, peers, &peer);
-    if (consumer->readiness != YK_READINESS_READY) {
+    if (keeps_picture(consumer, peer, outbox->now)) {
+        consumer->readiness = YK_READINESS_READY;
+    } else if (consumer->readiness != YK_READINESS_READY) {
         /* A picture keeps playing when its producer stops announcing: nothing that is
          * attached is released here. */
         yk_attachment_cancel_next(&consumer->attachment);
@@ -70,7 +87,8 @@ static void follow_producer(struct yk_consumer *consumer, bool renewed,
         if (is_mismatch(consumer->readiness) && before != consumer->readiness) {
             report_mismatch(consumer, outbox);
         }
-    } else if (renewed || before != YK_READINESS_READY) {
+    } else if (renewed || before != YK_READINESS_READY ||
+               has_other_media(&consumer->attachment, peer)) {
         text = yk_peer_text(peer);
         yk_attachment_attach(&consumer->attachment, text.media, outbox);
     }
@@ -190,11 +208,11 @@ void yk_consumer_reconfirm(struct yk_consumer *consumer, const struct yk_peers *
     }
 }
 
-void yk_consumer_peer_changed(struct yk_consumer *consumer, const struct yk_id *peer, bool renewed,
+void yk_consumer_peer_changed(struct yk_consumer *consumer, const struct yk_id *peer,
                               const struct yk_peers *peers, struct yk_outbox *outbox)
 {
     if (is_paired(consumer) && yk_id_equal(peer, &consumer->pairing.producer)) {
-        follow_producer(consumer, renewed, peers, outbox);
+        follow_producer(consumer, false, peers, outbox);
     }
 }
 

@@ -53,8 +53,8 @@ void yk_consumer_reconfirm(struct yk_consumer *consumer, const struct yk_peers *
                            struct yk_outbox *outbox);
 
 /* To be called when a peer announced, timed out or left. Does nothing unless it is the paired
- * producer. `renewed`: the peer returned, or its media changed. */
-void yk_consumer_peer_changed(struct yk_consumer *consumer, const struct yk_id *peer, bool renewed,
+ * producer. */
+void yk_consumer_peer_changed(struct yk_consumer *consumer, const struct yk_id *peer,
                               const struct yk_peers *peers, struct yk_outbox *outbox);
 
 /* `has_fallback`: the driver replaces the picture of an absent producer itself. */

@@ -261,9 +261,15 @@ static void on_clock_step(struct yk_node *node, int64_t wall_ns, bool is_trusted
 
 static void on_report(struct yk_node *node, const struct yk_input *input)
 {
+    struct yk_consumer *consumer = &node->consumer;
+
     yk_attachment_report(
         attachment_of(node), input->as.report.generation, input->as.report.status,
         (struct yk_report_detail){input->as.report.detail, input->as.report.faults}, &node->outbox);
+    if (yk_node_is_consumer(node) && !node->stopping) { /* a picture that it kept may have ended */
+        yk_consumer_peer_changed(consumer, &consumer->pairing.producer, &node->site.peers,
+                                 &node->outbox);
+    }
 }
 
 static void handle(struct yk_node *node, const struct yk_input *input)

@@ -180,10 +180,10 @@ static void report_peer(struct yk_node *node, const struct yk_id *peer, enum yk_
     }
 }
 
-static void peer_changed(struct yk_node *node, const struct yk_id *peer, bool renewed)
+static void peer_changed(struct yk_node *node, const struct yk_id *peer)
 {
     if (yk_node_is_consumer(node)) {
-        yk_consumer_peer_changed(&node->consumer, peer, renewed, &node->site.peers, &node->outbox);
+        yk_consumer_peer_changed(&node->consumer, peer, &node->site.peers, &node->outbox);
     }
 }
 
@@ -241,7 +241,7 @@ static void on_announcement(struct yk_node *node, const struct yk_frame *frame,
     } else if (change->has_returned) {
         report_peer(node, &frame->origin, YK_EVENT_PEER_RETURNED, YK_NOTE_NODE_RETURNED);
     }
-    peer_changed(node, &frame->origin, change->has_returned || change->has_new_media);
+    peer_changed(node, &frame->origin);
     if (!yk_node_is_consumer(node)) {
         yk_producer_peer_announced(&node->producer, change->peer, &node->outbox);
         if (frame->as.ann.wants_key_frame) {
@@ -258,7 +258,7 @@ static void on_announcement(struct yk_node *node, const struct yk_frame *frame,
 static void on_bye(struct yk_node *node, const struct yk_id *origin)
 {
     yk_outbox_note(&node->outbox, YK_NOTE_PEER_GONE, origin, (struct yk_slice){NULL, 0});
-    peer_changed(node, origin, false);
+    peer_changed(node, origin);
 }
 
 static int64_t wall_ms_at(const struct yk_node *node, yk_time then)
@@ -457,7 +457,7 @@ void yk_node_on_timeout(struct yk_node *node)
             break;
         }
         report_peer(node, &lost->entry.id, YK_EVENT_PEER_LOST, YK_NOTE_NODE_LOST);
-        peer_changed(node, &lost->entry.id, false);
+        peer_changed(node, &lost->entry.id);
     }
     for (unsigned i = 0; i < YK_STEP_REISSUES_MAX && yk_intents_due(&node->intents, now, &intent);
          i++) {

@@ -95,6 +95,13 @@ const uint8_t *yk_peer_twin_host(const struct yk_peer *peer)
     return source->hosts[memcmp(source->hosts[1], yk_peer_host(peer), 4) != 0];
 }
 
+bool yk_peer_is_other_host(const struct yk_peer *peer, const struct yk_ann *ann)
+{
+    const uint8_t *known = peer->traits.address.ip, *stated = ann->traits.address.ip;
+
+    return known[0] != 0 && stated[0] != 0 && memcmp(known, stated, 4) != 0;
+}
+
 struct yk_settings yk_peer_settings(const struct yk_peer *peer)
 {
     struct yk_settings settings = {.values = peer->settings, .message = load_message(peer)};

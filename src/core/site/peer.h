@@ -40,6 +40,9 @@ struct yk_peer {
     yk_faults faults;  /* as announced; read them with yk_faults_of (diagnosis/verdict.h) */
     int64_t clock_ahead_ms; /* timestamp of its last announcement minus our clock */
     yk_time last_ann;
+    /* YK_SOURCE_HOLD after another host has announced this ID. That may be the original, whose frames
+     * are dropped because a copy has higher numbers. */
+    yk_time rival_until;
     struct yk_source source;       /* where its frames come from */
     char key[YK_FINGERPRINT_SIZE]; /* fingerprint of its signing key; "" in open mode */
     enum yk_role role;
@@ -77,6 +80,8 @@ bool yk_peer_is_silenced(const struct yk_peer *peer);
 const uint8_t *yk_peer_host(const struct yk_peer *peer);
 /* The same for the second node with its ID, if `source.is_two`. */
 const uint8_t *yk_peer_twin_host(const struct yk_peer *peer);
+/* True if this announcement of the peer's ID states another host than the last accepted one did. */
+bool yk_peer_is_other_host(const struct yk_peer *peer, const struct yk_ann *ann);
 /* The peer's settings, with its name. */
 struct yk_settings yk_peer_settings(const struct yk_peer *peer);
 /* The tile that belongs to the peer's announced pairing; zeroed if it shows the whole picture. */

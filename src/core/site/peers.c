@@ -259,6 +259,9 @@ void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const
     change->peer = peer;
     change->former = peer->state;
     change->has_returned = !change->is_new && peer->presence != YK_PRESENCE_LIVE;
+    if (peer->presence != YK_PRESENCE_GONE && yk_peer_is_other_host(peer, ann)) {
+        peer->rival_until = peer->last_ann + YK_SOURCE_HOLD;
+    }
     set_presence(peers, peer, YK_PRESENCE_LIVE);
     yk_table_touch(&peers->table, peer);
     peer->last_ann = now;
@@ -278,11 +281,10 @@ void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const
         peer->showing_since = now;
     }
     peer->traits = ann->traits;
-    change->has_new_media = store_text(peer, ann);
-    store_settings(peer, ann); /* its message takes the room that the texts leave */
-    if (change->has_new_media) {
+    if (store_text(peer, ann)) {
         reindex(peers, peer, YK_BY_MEDIA, media_bucket(&peer->stream, yk_peer_text(peer).media));
     }
+    store_settings(peer, ann); /* its message takes the room that the texts leave */
 }
 
 bool yk_peers_note_source(struct yk_peers *peers, const struct yk_frame *frame, enum yk_drop drop,
@@ -294,6 +296,10 @@ bool yk_peers_note_source(struct yk_peers *peers, const struct yk_frame *frame, 
 
     if (peer == NULL) {
         return false;
+    }
+    if (drop == YK_DROP_STALE && frame->type == YK_TYPE_ANN &&
+        yk_peer_is_other_host(peer, &frame->as.ann)) {
+        peer->rival_until = now + YK_SOURCE_HOLD;
     }
     before = count_of(peer);
     has_two_senders = yk_source_note(&peer->source, frame, drop, from, now);

@@ -23,11 +23,10 @@ void yk_peers_pin(struct yk_peers *peers, const struct yk_id *id);
 struct yk_peer_change {
     const struct yk_peer *peer; /* NULL: the sender is not known, as it has not announced itself */
     enum yk_state former;       /* the state that it announced before; YK_STATE_NONE: none */
-    bool is_new;        /* announced for the first time, or again after its record was removed */
-    bool has_returned;  /* announced again after it was lost or gone */
-    bool has_left;      /* sent a bye */
-    bool has_new_media; /* the media differs from the last announcement's, or became or was null */
-    bool is_silenced;   /* the frame made `peer`, which is not its sender, silenced (peer.h) */
+    bool is_new;          /* announced for the first time, or again after its record was removed */
+    bool has_returned;    /* announced again after it was lost or gone */
+    bool has_left;        /* sent a bye */
+    bool is_silenced;     /* the frame made `peer`, which is not its sender, silenced (peer.h) */
     bool has_two_senders; /* this frame proved that two senders use the id */
 };
 /* Records an announcement. If the table is full, the peer whose last

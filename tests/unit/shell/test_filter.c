@@ -103,6 +103,21 @@ static struct yk_frame event(enum yk_event kind, const char *detail)
     event(YK_EVENT_SET, "{\"screen\":\"" screen "\",\"settings\":{\"volume\":[1,9]}}")
 #define BYE ((struct yk_frame){.type = YK_TYPE_BYE})
 
+START_TEST(a_consumer_hears_the_original_of_a_copied_source)
+{
+    struct yk_frame original = producer(), copy = producer();
+
+    init();
+    tv.node.source = id_of("cam");
+    original.as.ann.traits.address = (struct yk_host_address){{10, 0, 0, 1}, 24};
+    copy.as.ann.traits.address = (struct yk_host_address){{10, 0, 0, 2}, 24};
+    ck_assert(!passes(&tv, "cam", original, YK_DROP_STALE)); /* it would accept that frame */
+    ck_assert(receives(&tv, "cam", copy));
+    ck_assert(!passes(&tv, "cam", copy, YK_DROP_STALE));
+    ck_assert(passes(&tv, "cam", original, YK_DROP_STALE));
+}
+END_TEST
+
 START_TEST(a_consumer_hears_only_its_source_and_its_fallback)
 {
     init();
@@ -314,6 +329,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         a_consumer_hears_only_its_source_and_its_fallback,
+        a_consumer_hears_the_original_of_a_copied_source,
         an_intent_brings_the_last_announcement_of_its_producer,
         an_outdated_announcement_is_never_delivered,
         the_directory_knows_a_node_for_a_day_after_its_last_announcement,

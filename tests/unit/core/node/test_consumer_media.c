@@ -37,6 +37,92 @@ START_TEST(a_usb_port_announces_pending_and_then_attaches_a_new_list_without_a_d
 }
 END_TEST
 
+/* An announcement of the source from 10.0.0.HOST. Host 2 has started later than host 1. */
+static void hear_host(uint8_t host, enum yk_kind kind, const char *media)
+{
+    struct yk_frame frame = {.type = YK_TYPE_ANN,
+                             .seq = host * UINT64_C(1000000) + ++rig.peer_seq,
+                             .as.ann = {.role = YK_ROLE_PRODUCER,
+                                        .kind = kind,
+                                        .state = YK_STATE_ACTIVE,
+                                        .media = yk_slice_of(media),
+                                        .traits.address = {{10, 0, 0, host}, 24}}};
+
+    rig_hear(&rig, kind == YK_KIND_USB ? "usb-1" : "enc-1", &frame);
+}
+
+static void start_with_copy(void)
+{
+    rig_start_paired(&rig);
+    hear_host(1, YK_KIND_HDMI, MEDIA_5);
+    rig_forget(&rig);
+    hear_host(2, YK_KIND_HDMI, MEDIA_6);
+    rig_expect(&rig, "");
+}
+
+START_TEST(a_copy_of_the_source_never_replaces_a_working_picture)
+{
+    start_with_copy();
+    for (int i = 0; i < 100; i++) {
+        rig_pass(&rig, YK_ANN_INTERVAL);
+        hear_host(1, YK_KIND_HDMI, MEDIA_5);
+        if (i == 50) { /* the copy restarts */
+            rig_hear(&rig, "enc-1",
+                     &(struct yk_frame){.type = YK_TYPE_BYE, .seq = 2000000 + ++rig.peer_seq});
+        }
+        hear_host(2, YK_KIND_HDMI, MEDIA_6);
+        rig_expect_not(&rig, "detach");
+        rig_expect_not(&rig, "attach " MEDIA_6);
+        ck_assert_int_eq(rig.last.state, YK_STATE_ACTIVE);
+        rig_forget(&rig);
+    }
+}
+END_TEST
+
+START_TEST(another_host_is_attached_as_soon_as_the_picture_ends)
+{
+    start_with_copy();
+    rig_report(&rig, YK_REPORT_PENDING, "nothing arrives");
+    rig_expect_has(&rig, "attach " MEDIA_6 "\n");
+}
+END_TEST
+
+START_TEST(an_appliance_that_reports_no_end_follows_when_the_first_host_is_silent)
+{
+    start_with_copy();
+    for (yk_time passed = 0; passed < YK_SOURCE_HOLD; passed += YK_ANN_INTERVAL) {
+        rig_expect_not(&rig, "detach");
+        rig_pass(&rig, YK_ANN_INTERVAL);
+        hear_host(2, YK_KIND_HDMI, MEDIA_6);
+    }
+    rig_expect_has(&rig, "attach " MEDIA_6 "\n");
+}
+END_TEST
+
+START_TEST(the_same_host_or_the_successor_of_one_that_left_is_attached_at_once)
+{
+    rig_start_paired(&rig);
+    hear_host(1, YK_KIND_HDMI, MEDIA_5);
+    hear_host(1, YK_KIND_HDMI, MEDIA_6);
+    rig_expect_has(&rig, "attach " MEDIA_6 "\n");
+    rig_report(&rig, YK_REPORT_ACTIVE, "joined");
+    rig_hear(&rig, "enc-1",
+             &(struct yk_frame){.type = YK_TYPE_BYE, .seq = 1000000 + ++rig.peer_seq});
+    rig_forget(&rig);
+    hear_host(2, YK_KIND_HDMI, MEDIA_5);
+    rig_expect_has(&rig, "attach " MEDIA_5 "\n");
+}
+END_TEST
+
+START_TEST(a_usb_port_follows_its_source_to_another_host_at_once)
+{
+    start_usb_port();
+    hear_host(1, YK_KIND_USB, TWO_DEVICES);
+    hear_host(2, YK_KIND_USB, ONE_DEVICE);
+    rig_expect_has(&rig, "attach " ONE_DEVICE "\n");
+}
+END_TEST
+
 START_TEST(a_usb_port_detaches_before_it_attaches_another_source)
 {
     start_usb_port();
@@ -365,6 +451,11 @@ int main(void)
         media_that_changes_to_and_fro_is_attached_each_time,
         changed_media_in_error_is_acted_on_at_once_with_a_fresh_backoff,
         producer_in_error_that_has_media_is_attached_to,
+        a_copy_of_the_source_never_replaces_a_working_picture,
+        another_host_is_attached_as_soon_as_the_picture_ends,
+        an_appliance_that_reports_no_end_follows_when_the_first_host_is_silent,
+        the_same_host_or_the_successor_of_one_that_left_is_attached_at_once,
+        a_usb_port_follows_its_source_to_another_host_at_once,
         NULL,
     };
 
