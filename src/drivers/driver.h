@@ -48,6 +48,9 @@ typedef void yk_driver_port_found(void *context, const struct yk_driver_port *po
 struct yk_driver_credentials {
     const struct yk_auth *auth; /* the site's keys, which a reload may replace */
     const char *source;         /* ID of the producer that a consumer is paired with; "": none */
+    const char *fallback;       /* likewise, of its fallback */
+    bool is_source_live, is_fallback_live;
+    uint64_t run; /* exceeds that of the node's earlier starts, by thousands or more */
 };
 
 #define YK_HOTKEY_NEXT 0 /* in place of a computer's number */

@@ -40,6 +40,16 @@ static void init_sharing(struct yk_agent_node *node)
     }
 }
 
+/* The clock serves if the state cannot be saved, and the saved bound if the clock was set back. That
+ * bound can be a second behind the clock of the last start, because numbering starts at whole seconds. */
+static uint64_t number_run(const struct yk_durable *state)
+{
+    uint64_t saved = state->seq + YK_SECOND;
+    int64_t now = yk_wall_now();
+
+    return now > 0 && (uint64_t)now > saved ? (uint64_t)now : saved;
+}
+
 struct yk_agent_node *yk_agent_node_new(struct yk_agent *agent, const struct yk_config *config,
                                         const char *path, const struct yk_durable *state,
                                         yk_time state_age, struct yk_refusal *why)
@@ -68,6 +78,7 @@ struct yk_agent_node *yk_agent_node_new(struct yk_agent *agent, const struct yk_
     node->config = config;
     node->state = *state;
     node->state_age = state_age;
+    node->run = number_run(state);
     node->core = yk_node_init((uint8_t *)node + yk_aligned(sizeof *node), &options);
     yk_reload_init(&node->reload, path, config, agent->args->level_is_held);
     init_sharing(node);
@@ -106,7 +117,13 @@ static struct yk_driver_credentials credentials(void *owner)
     struct yk_node_view view;
 
     yk_node_view(node->core, &view);
-    return (struct yk_driver_credentials){node->agent->args->auth, view.pairing->producer.text};
+    return (struct yk_driver_credentials){
+        .auth = node->agent->args->auth,
+        .source = view.pairing->producer.text,
+        .fallback = view.settings->fallback.text,
+        .is_source_live = yk_peers_is_live(view.peers, &view.pairing->producer),
+        .is_fallback_live = yk_peers_is_live(view.peers, &view.settings->fallback),
+        .run = node->run};
 }
 
 bool yk_agent_node_open(struct yk_agent_node *node, struct yk_refusal *why)

@@ -5,6 +5,7 @@ import signal
 import agent
 import case
 import viewer
+from clock import Clock
 from file_source import ffmpeg
 from lab import wait_for
 from patio import in_browsers, seal_of
@@ -69,6 +70,17 @@ def a_fallback_plays_after_a_restart_and_a_key_rotation(patio, tablet):
     patio.switch("silent")
     expect_restart_and_rotation(patio, tablet, source)
     case.equal(patio.screen.status()["self"].get("showing"), "red", "the fallback")
+
+
+@in_browsers(viewer.Chromium)
+def a_source_plays_after_a_restart_that_the_screen_does_not_hear(patio, tablet):
+    source = patio.image("red")
+    patio.watch(tablet, "red")
+    source.kill()
+    repaint(patio, "blue")
+    source.start(env=Clock(patio.lab, "local-time", 7200).env)
+    tablet.wait_colour("blue")
+    patio.wait_fault("source-unreachable")
 
 
 @in_browsers(viewer.Chromium)

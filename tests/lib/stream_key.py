@@ -2,6 +2,7 @@
 
 import ctypes
 import hmac
+import re
 
 import agent
 import case
@@ -15,6 +16,10 @@ CIPHER = ctypes.c_void_p(libcrypto.EVP_chacha20_poly1305())
 CONTEXT = ctypes.c_void_p(libcrypto.EVP_CIPHER_CTX_new())
 
 
+def is_notice(datagram: bytes) -> bool:
+    return re.fullmatch(rb"[0-9a-f]{8}(-[0-9a-f]{32}){2}", datagram) is not None
+
+
 class StreamKey:
     """It is valid until the source's agent restarts, or gets another site key. A plain stream passes as it is."""
 
@@ -25,6 +30,8 @@ class StreamKey:
     def decrypt(self, datagram: bytes) -> bytes:
         if self._key is None:
             return datagram
+        if is_notice(datagram):
+            return b""
         counter, body, tag = datagram[:COUNTER_SIZE], datagram[COUNTER_SIZE:-TAG_SIZE], datagram[-TAG_SIZE:]
         plain, size = ctypes.create_string_buffer(len(body)), ctypes.byref(ctypes.c_int())
         case.true(

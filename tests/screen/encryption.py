@@ -27,6 +27,7 @@ from preview import Picture, Service
 from screen import BLUE, PORT, RED, Screen, Source, join, make_picture
 from settings import ID, change
 from stills import REST_RATE
+from stream_key import is_notice
 
 RUN = 1 << 40  # counters of one encoder process
 
@@ -51,7 +52,7 @@ class Tap:
             self.datagrams.append(stream.recv(65536))
 
     def counters(self) -> list[int]:
-        return [int.from_bytes(datagram[:8]) for datagram in self.datagrams]
+        return [int.from_bytes(datagram[:8]) for datagram in self.datagrams if not is_notice(datagram)]
 
     def wait(self, count: int) -> list[bytes]:
         wait_for(f"{count} datagrams", lambda: len(self.datagrams) >= count)

@@ -55,7 +55,7 @@ static struct yk_driver_credentials open_site(void *host)
     static const struct yk_auth no_key;
 
     (void)host;
-    return (struct yk_driver_credentials){&no_key, ""};
+    return (struct yk_driver_credentials){.auth = &no_key, .source = "", .fallback = ""};
 }
 
 void rig_open(struct driver_rig *rig, const struct yk_driver_ops *ops, const char *config,

@@ -108,6 +108,7 @@ static void poll_driver(void *context)
 
     if (self->encoder != NULL && self->process != NULL) {
         yk_igmp_replace_hung_encoder(self);
+        yk_igmp_sealing_poll(self);
     }
     if (self->wanted && yk_igmp_needs_repair(self)) {
         yk_igmp_converge(self);
@@ -154,10 +155,12 @@ static void attach(void *context, uint64_t generation, struct yk_slice json)
         yk_igmp_report_state(self);
         return;
     }
-    if (self->wanted && !yk_igmp_media_equal(&media, &self->media)) {
+    if (self->wanted && yk_igmp_media_equal(&media, &self->media)) {
+        media = self->media; /* with the key of a seal that it has followed */
+    } else if (self->wanted) {
         yk_igmp_release_route(self);
         source_changed(self);
-    } else if (!self->wanted) {
+    } else {
         source_changed(self);
     }
     if (!self->wanted && media.warning[0] != 0) {
@@ -194,8 +197,9 @@ static bool open_driver(void *context, const struct yk_driver_env *env, struct y
     self->env = *env;
     yk_igmp_settings_place_cache(&self->settings, env->site.node_id, env->site.state_file);
     if (self->settings.has_screen) {
-        self->screen = yk_igmp_screen_open(env->loop, env->site.node_id, &self->settings, self,
-                                           yk_igmp_stream_changed, picture_damaged);
+        self->screen =
+            yk_igmp_screen_open(env->loop, env->site.node_id, &self->settings, self,
+                                yk_igmp_stream_changed, picture_damaged, yk_igmp_decryption_failed);
         self->standby =
             self->screen != NULL ? yk_igmp_standby_open(self, yk_igmp_stream_changed) : NULL;
     }

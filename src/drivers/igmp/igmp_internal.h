@@ -60,6 +60,8 @@ void yk_igmp_replace_hung_encoder(struct yk_igmp *self);
 void yk_igmp_last_line(void *self, char line[YK_PROCESS_QUOTE_MAX]);
 /* The callback of the screen, the standby and the arrival check. */
 void yk_igmp_stream_changed(void *self);
+/* The screen's callback: gives the player another key, if there is a better one. */
+void yk_igmp_decryption_failed(void *self, const char *notice);
 
 /* Whether this route depends on an interface. */
 bool yk_igmp_needs_interface(const struct yk_igmp *self);

@@ -14,6 +14,21 @@ void yk_igmp_stream_changed(void *self)
     yk_igmp_report_state(self);
 }
 
+void yk_igmp_decryption_failed(void *context, const char *notice)
+{
+    struct yk_igmp *self = context;
+    struct yk_driver_credentials ours = self->env.credentials(self->env.host);
+
+    if (yk_igmp_standby_use(self->standby) != YK_FALLBACK_UNUSED) {
+        yk_igmp_standby_follow(self->standby, notice);
+    } else if (self->membership.fd >= 0 && yk_igmp_sealing_follow(self, &self->media, ours.source,
+                                                                  ours.is_source_live, notice)) {
+        yk_igmp_standby_source_changed(self->standby);
+        yk_igmp_screen_play(self->screen, self->membership.fd, &self->media);
+        self->env.request_key_frame(self->env.host);
+    }
+}
+
 static void end_process(struct yk_igmp *self)
 {
     if (self->process != NULL) {

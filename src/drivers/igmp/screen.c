@@ -329,6 +329,10 @@ static void handle_facts(struct yk_igmp_screen *screen, const struct yk_screen_f
     screen->silent_ticks = 0;
     screen->facts_at = uv_now(screen->loop);
     count_packets(screen);
+    if (facts->generation == screen->generation &&
+        yk_fault_parse(yk_slice_of(facts->cause)) == YK_FAULT_DECRYPTION_FAILED) {
+        screen->undecryptable(screen->owner, facts->notice);
+    }
     if (screen->is_browser && follow_browser(screen)) {
         screen->changed(screen->owner);
     }
@@ -414,7 +418,8 @@ static void try_to_connect(uv_timer_t *timer)
 struct yk_igmp_screen *yk_igmp_screen_open(uv_loop_t *loop, const char *node_id,
                                            const struct yk_igmp_settings *settings, void *owner,
                                            void (*changed)(void *owner),
-                                           void (*damaged)(void *owner))
+                                           void (*damaged)(void *owner),
+                                           void (*undecryptable)(void *owner, const char *notice))
 {
     struct yk_igmp_screen *screen = calloc(1, sizeof *screen);
 
@@ -426,6 +431,7 @@ struct yk_igmp_screen *yk_igmp_screen_open(uv_loop_t *loop, const char *node_id,
     screen->owner = owner;
     screen->changed = changed;
     screen->damaged = damaged;
+    screen->undecryptable = undecryptable;
     screen->source.socket = screen->fallback.socket = screen->fd = -1;
     screen->text.order = YK_SCREEN_TEXT;
     screen->is_browser = settings->is_browser;

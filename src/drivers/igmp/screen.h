@@ -28,12 +28,14 @@ struct yk_igmp_progress {
 };
 
 /* Starts to connect to the player of this node. `changed` is called from the loop when the answer
- * of yk_igmp_screen_shows has changed, and `damaged` when the player asks for a key frame. NULL
- * when there is no memory. */
+ * of yk_igmp_screen_shows has changed, and `damaged` when the player asks for a key frame. While it
+ * decrypts nothing, `undecryptable` gets the stream's last notice, unchecked, or "". NULL when there
+ * is no memory. */
 struct yk_igmp_screen *yk_igmp_screen_open(uv_loop_t *loop, const char *node_id,
                                            const struct yk_igmp_settings *settings, void *owner,
                                            void (*changed)(void *owner),
-                                           void (*damaged)(void *owner));
+                                           void (*damaged)(void *owner),
+                                           void (*undecryptable)(void *owner, const char *notice));
 /* For a browser screen. If the link is new, the stream of the old one ends. */
 void yk_igmp_screen_set_link(struct yk_igmp_screen *screen, const struct yk_link_hash *link);
 /* Disconnects; the player keeps its picture. The loop has to run once more, to free the memory. */

@@ -15,6 +15,7 @@ struct yk_igmp_screen {
     void *owner;
     void (*changed)(void *owner);
     void (*damaged)(void *owner);
+    void (*undecryptable)(void *owner, const char *notice);
     struct yk_id node;
     bool is_browser;
     struct yk_link_hash link; /* this and the next two are zeroed unless `is_browser` */

@@ -5,6 +5,10 @@
 #include "core/wire/json.h"
 #include "drivers/igmp/igmp_internal.h"
 
+/* A screen follows a notice within 2 s. It has then missed the first keyframe, and the source may not
+ * hear that it needs another. */
+constexpr uint64_t SECOND_KEYFRAME_POLL = 3;
+
 static const struct yk_auth *auth_of(const struct yk_igmp *self)
 {
     return self->env.credentials(self->env.host).auth;
@@ -74,6 +78,7 @@ bool yk_igmp_sealing_renew(struct yk_igmp *self)
 {
     struct yk_igmp_sealing *sealing = &self->sealing;
     struct yk_igmp_media *media = &self->media;
+    uint64_t number = self->env.credentials(self->env.host).run + sealing->seals++;
 
     explicit_bzero(&media->key, sizeof media->key);
     if (!yk_igmp_sealing_applies(self)) {
@@ -81,12 +86,12 @@ bool yk_igmp_sealing_renew(struct yk_igmp *self)
         self->env.announce(self->env.host, sealing->plain);
         return true;
     }
-    if (!yk_seal_draw(media->seal, &auth_of(self)->key, &self->failure) ||
+    if (!yk_seal_draw(media->seal, &auth_of(self)->key, number, &self->failure) ||
         !set_media(self, media->seal, &self->failure) ||
         !yk_seal_derive(&media->key, media->seal, auth_of(self), &self->failure)) {
         return false;
     }
-    sealing->runs = 0;
+    sealing->sending_polls = sealing->runs = 0;
     self->env.announce(self->env.host, sealing->media);
     return true;
 }
@@ -99,7 +104,17 @@ struct yk_sealer yk_igmp_sealing_next_run(struct yk_igmp *self)
     assert(!yk_igmp_sealing_is_due(self));
     self->sealing.runs++;
     memcpy(sealer.key, self->media.key.bytes, sizeof sealer.key);
+    yk_seal_notice_write(sealer.notice, self->media.seal, &auth_of(self)->key,
+                         self->env.site.node_id, self->settings.encryption == YK_ENCRYPTION_SITE);
     return sealer;
+}
+
+void yk_igmp_sealing_poll(struct yk_igmp *self)
+{
+    if (self->media.key.is_set && yk_igmp_encoder_status(self->encoder)->is_sending &&
+        ++self->sealing.sending_polls == SECOND_KEYFRAME_POLL) {
+        yk_igmp_encoder_refresh(self->encoder);
+    }
 }
 
 bool yk_igmp_sealing_unlock(const struct yk_igmp *self, struct yk_igmp_media *media,
@@ -114,5 +129,29 @@ bool yk_igmp_sealing_unlock(const struct yk_igmp *self, struct yk_igmp_media *me
     if (self->screen == NULL) {
         return yk_refuse(why, YK_EXIT_CONFIG, YK_NOT_FOR_OTHERS "; " YK_ADMIT_OTHERS, "SOURCE");
     }
+    memcpy(media->key_seal, media->seal, sizeof media->seal);
     return yk_seal_derive(&media->key, media->seal, auth_of(self), why);
+}
+
+bool yk_igmp_sealing_follow(const struct yk_igmp *self, struct yk_igmp_media *media,
+                            const char *source, bool is_live, const char *notice)
+{
+    char noticed[YK_SEAL_SIZE];
+    const char *seal = is_live ? media->seal : media->key_seal;
+
+    if (!media->key.is_set) {
+        return false;
+    }
+    if (yk_seal_notice_read(noticed, notice, auth_of(self), source, media->admits_browsers) &&
+        yk_seal_number(noticed) > yk_seal_number(media->key_seal)) {
+        seal = noticed;
+    }
+    if (strcmp(seal, media->key_seal) == 0 ||
+        !yk_seal_derive(&media->key, seal, auth_of(self), &(struct yk_refusal){})) {
+        return false;
+    }
+    memcpy(media->key_seal, seal, sizeof media->key_seal);
+    self->env.log(self->env.host, YK_LOG_INFO, "%s: decrypting with the seal %s", source,
+                  seal == noticed ? "in its stream" : "that it announces");
+    return true;
 }

@@ -246,6 +246,25 @@ static void step(uv_timer_t *timer)
 
 /* ---- the driver's calls */
 
+static void play_with_new_key(const struct yk_igmp_standby *standby)
+{
+    if (standby->applied == YK_FAILOVER_FALLBACK) {
+        play_fallback(standby);
+        standby->driver->env.request_key_frame(standby->driver->env.host);
+    }
+}
+
+void yk_igmp_standby_follow(struct yk_igmp_standby *standby, const char *notice)
+{
+    const struct yk_igmp *driver = standby->driver;
+    struct yk_driver_credentials ours = driver->env.credentials(driver->env.host);
+
+    if (yk_igmp_sealing_follow(driver, &standby->media, ours.fallback, ours.is_fallback_live,
+                               notice)) {
+        play_with_new_key(standby);
+    }
+}
+
 /* If at most the seal has changed, as in a key rotation, the fallback plays on with the new key. */
 static bool keep_playing(struct yk_igmp_standby *standby, const struct yk_igmp_media *media)
 {
@@ -256,10 +275,9 @@ static bool keep_playing(struct yk_igmp_standby *standby, const struct yk_igmp_m
     if (!yk_igmp_media_equal(&resealed, media)) {
         return false;
     }
-    standby->media = *media;
-    if (has_new_seal && standby->applied == YK_FAILOVER_FALLBACK) {
-        play_fallback(standby);
-        standby->driver->env.request_key_frame(standby->driver->env.host);
+    if (has_new_seal) {
+        standby->media = *media;
+        play_with_new_key(standby);
     }
     return true;
 }

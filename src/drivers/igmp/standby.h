@@ -16,6 +16,8 @@ void yk_igmp_standby_close(struct yk_igmp_standby *standby);
 
 /* Sets the fallback's announced media; size 0: there is no fallback. */
 void yk_igmp_standby_set(struct yk_igmp_standby *standby, struct yk_slice media, bool is_off_hours);
+/* The player cannot decrypt the fallback: see yk_igmp_sealing_follow. */
+void yk_igmp_standby_follow(struct yk_igmp_standby *standby, const char *notice);
 /* Call this when the paired source's media change, but not for a repeated attach. */
 void yk_igmp_standby_source_changed(struct yk_igmp_standby *standby);
 

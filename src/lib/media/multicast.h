@@ -23,7 +23,9 @@ struct yk_igmp_media {
     uint8_t ttl;              /* to send with; 1 unless stated */
     char seal[YK_SEAL_SIZE];  /* "": the stream is not encrypted */
     bool admits_browsers;     /* with a seal: a browser screen may decrypt it too */
-    struct yk_stream_key key; /* not read: the caller derives it from the seal */
+    struct yk_stream_key key; /* not read: the caller derives it from a seal */
+    char key_seal
+        [YK_SEAL_SIZE]; /* a consumer's: that seal; `seal`, or a newer one from the stream */
     /* About an invalid optional member. It is ignored, since older files may use its name freely. */
     char warning[192];
 };

@@ -145,6 +145,7 @@ size_t yk_screen_facts_write(const struct yk_screen_facts *facts, uint8_t *out)
     size_t size;
 
     while ((size = write_facts(&fitted, out)) == 0 && fitted.trouble[0] != '\0') {
+        fitted.notice[0] = '\0';
         fitted.trouble[strlen(fitted.trouble) / 2] = '\0';
     }
     return size;

@@ -152,36 +152,37 @@ struct yk_screen_viewer {
 
 /* The facts, in the order of the message. All but `output`, `starts` and `trouble` are about the
  * last ordered stream. An unknown number is 0, an unknown text "". */
-#define YK_SCREEN_FACTS(NUMBER, TEXT)                                                             \
-    NUMBER(bytes)                        /* that came, of this stream */                          \
-    TEXT(cause, 24)                      /* fault code of a missing or bad picture */             \
-    TEXT(cause_detail, 80)               /* to that fault; or the sound device */                 \
-    TEXT(codec, 16)                      /* of the picture: "h264" */                             \
-    NUMBER(datagrams)                    /* that came */                                          \
-    TEXT(decoder, 14)                    /* "software", or mpv's method: "vaapi" */               \
-    NUMBER(decoder_errors)               /* what the decoder complained of */                     \
-    TEXT(decoding, YK_PLAYBACK_NAME_MAX) /* in hardware: a state of media/playback.h */           \
-    NUMBER(delay_ms)                     /* of the picture, against what has come */              \
-    NUMBER(dropped_frames)               /* decoded too late to be drawn */                       \
-    NUMBER(frame_rate)                   /* pictures a second, as the stream says */              \
-    NUMBER(generation)   /* of the order that is obeyed; 0: no stream is to be shown */           \
-    NUMBER(height)       /* of the picture */                                                     \
-    NUMBER(hold_ms)      /* from the arrival of a frame to its display, by the stream clock */    \
-    NUMBER(key_frame_ms) /* between the last two key frames */                                    \
-    NUMBER(key_frame_requests) /* each increase asks the source for one */                        \
-    NUMBER(lost)       /* transport stream packets that are missing, of `packets` and these */    \
-    TEXT(output, 16)   /* how mpv draws: "gpu", "x11" */                                          \
-    NUMBER(packets)    /* transport stream packets of the played tracks */                        \
-    NUMBER(picture_ms) /* from the order to the first picture; 0: there was none */               \
-    NUMBER(repaired)   /* transport stream packets that were lost and restored */                 \
-    TEXT(second_sender, 22) /* ADDRESS:PORT of another one in the same group; it is ignored */    \
-    TEXT(sender, 22)        /* ADDRESS:PORT whose stream is shown */                              \
-    NUMBER(silent_ms)       /* since the last datagram, or since the order */                     \
-    TEXT(sound, YK_PLAYBACK_NAME_MAX) /* a state of media/playback.h */                           \
-    NUMBER(starts)                    /* of the player, since this program runs */                \
-    NUMBER(still_ms)                  /* since the picture last moved on, or since the order */   \
-    TEXT(trouble, 190)                /* what keeps the player from showing anything */           \
-    NUMBER(waiting_ms)                /* for a key frame, while datagrams come; 0: not waiting */ \
+#define YK_SCREEN_FACTS(NUMBER, TEXT)                                                              \
+    NUMBER(bytes)                        /* that came, of this stream */                           \
+    TEXT(cause, 24)                      /* fault code of a missing or bad picture */              \
+    TEXT(cause_detail, 80)               /* to that fault; or the sound device */                  \
+    TEXT(codec, 16)                      /* of the picture: "h264" */                              \
+    NUMBER(datagrams)                    /* that came */                                           \
+    TEXT(decoder, 14)                    /* "software", or mpv's method: "vaapi" */                \
+    NUMBER(decoder_errors)               /* what the decoder complained of */                      \
+    TEXT(decoding, YK_PLAYBACK_NAME_MAX) /* in hardware: a state of media/playback.h */            \
+    NUMBER(delay_ms)                     /* of the picture, against what has come */               \
+    NUMBER(dropped_frames)               /* decoded too late to be drawn */                        \
+    NUMBER(frame_rate)                   /* pictures a second, as the stream says */               \
+    NUMBER(generation)   /* of the order that is obeyed; 0: no stream is to be shown */            \
+    NUMBER(height)       /* of the picture */                                                      \
+    NUMBER(hold_ms)      /* from the arrival of a frame to its display, by the stream clock */     \
+    NUMBER(key_frame_ms) /* between the last two key frames */                                     \
+    NUMBER(key_frame_requests) /* each increase asks the source for one */                         \
+    NUMBER(lost) /* transport stream packets that are missing, of `packets` and these */           \
+    TEXT(notice, YK_SEAL_NOTICE_SIZE) /* the seal's last one, if nothing is decrypted */           \
+    TEXT(output, 16)                  /* how mpv draws: "gpu", "x11" */                            \
+    NUMBER(packets)                   /* transport stream packets of the played tracks */          \
+    NUMBER(picture_ms)                /* from the order to the first picture; 0: there was none */ \
+    NUMBER(repaired)                  /* transport stream packets that were lost and restored */   \
+    TEXT(second_sender, 22) /* ADDRESS:PORT of another one in the same group; it is ignored */     \
+    TEXT(sender, 22)        /* ADDRESS:PORT whose stream is shown */                               \
+    NUMBER(silent_ms)       /* since the last datagram, or since the order */                      \
+    TEXT(sound, YK_PLAYBACK_NAME_MAX) /* a state of media/playback.h */                            \
+    NUMBER(starts)                    /* of the player, since this program runs */                 \
+    NUMBER(still_ms)                  /* since the picture last moved on, or since the order */    \
+    TEXT(trouble, 190)                /* what keeps the player from showing anything */            \
+    NUMBER(waiting_ms)                /* for a key frame, while datagrams come; 0: not waiting */  \
     NUMBER(width)                     /* of the picture */
 
 struct yk_screen_facts {
@@ -193,7 +194,7 @@ struct yk_screen_facts {
 };
 
 /* Both write a message of at most YK_SCREEN_MESSAGE_MAX bytes and return its size; 0 when it is too
- * long. Facts always fit: `trouble` is shortened if necessary. */
+ * long. Facts always fit: if necessary, they lose `notice`, and `trouble` is shortened. */
 size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t *out);
 size_t yk_screen_facts_write(const struct yk_screen_facts *facts, uint8_t *out);
 /* Sets `ms` to the time that is left, or removes the text if there is none. */

@@ -6,34 +6,44 @@
 #include <stdlib.h>
 
 #define LABEL "yoke video 1 "
+#define NOTICE_LABEL "yoke seal 1 "
 #define DIGITS "0123456789abcdef"
 #define FINGERPRINT_DIGITS (YK_FINGERPRINT_SIZE - 1)
-#define SALT_DIGITS 32
+#define NUMBER_DIGITS 16
+#define SALT_DIGITS 16
 
 static bool is_hex(const char *text, size_t digits, char end)
 {
     return strspn(text, DIGITS) == digits && text[digits] == end;
 }
 
-bool yk_seal_draw(char seal[YK_SEAL_SIZE], const struct yk_key *site, struct yk_refusal *why)
+bool yk_seal_draw(char seal[YK_SEAL_SIZE], const struct yk_key *site, uint64_t number,
+                  struct yk_refusal *why)
 {
-    uint64_t salt[2];
+    uint64_t salt;
 
     if (!site->set) {
         return yk_refuse(why, YK_EXIT_CONFIG, "driver.encrypt: needs a site key; set psk_file");
     }
-    if (!yk_random(salt, sizeof salt, why)) {
+    if (!yk_random(&salt, sizeof salt, why)) {
         return false;
     }
-    snprintf(seal, YK_SEAL_SIZE, "%s-%016" PRIx64 "%016" PRIx64, site->fingerprint, salt[0],
-             salt[1]);
+    snprintf(seal, YK_SEAL_SIZE, "%s-%016" PRIx64 "%016" PRIx64, site->fingerprint, number, salt);
     return true;
 }
 
 bool yk_seal_is_valid(const char *text)
 {
     return is_hex(text, FINGERPRINT_DIGITS, '-') &&
-           is_hex(text + FINGERPRINT_DIGITS + 1, SALT_DIGITS, '\0');
+           is_hex(text + FINGERPRINT_DIGITS + 1, NUMBER_DIGITS + SALT_DIGITS, '\0');
+}
+
+uint64_t yk_seal_number(const char *seal)
+{
+    char digits[NUMBER_DIGITS + 1] = "";
+
+    memcpy(digits, seal + FINGERPRINT_DIGITS + 1, NUMBER_DIGITS);
+    return strtoull(digits, nullptr, 16);
 }
 
 bool yk_seal_is_of(const char *seal, const struct yk_key *site)
@@ -41,14 +51,23 @@ bool yk_seal_is_of(const char *seal, const struct yk_key *site)
     return site->set && strncmp(seal, site->fingerprint, FINGERPRINT_DIGITS) == 0;
 }
 
+/* NULL if neither site key is the seal's. */
+static const struct yk_key *key_of(const char *seal, const struct yk_auth *auth)
+{
+    if (yk_seal_is_of(seal, &auth->key)) {
+        return &auth->key;
+    }
+    return yk_seal_is_of(seal, &auth->next) ? &auth->next : nullptr;
+}
+
 bool yk_seal_derive(struct yk_stream_key *key, const char *seal, const struct yk_auth *auth,
                     struct yk_refusal *why)
 {
-    const struct yk_key *site = yk_seal_is_of(seal, &auth->key) ? &auth->key : &auth->next;
+    const struct yk_key *site = key_of(seal, auth);
     char label[sizeof LABEL + YK_SEAL_SIZE];
 
     assert(yk_seal_is_valid(seal));
-    if (!yk_seal_is_of(seal, site)) {
+    if (site == nullptr) {
         return yk_refuse(why, YK_EXIT_CONFIG,
                          "the source encrypts with site key %.*s, which this host does not have; "
                          "finish the key rotation",
@@ -58,6 +77,48 @@ bool yk_seal_derive(struct yk_stream_key *key, const char *seal, const struct yk
     yk_key_derive(site, label, key->bytes);
     key->is_set = true;
     return true;
+}
+
+void yk_seal_notice_write(char notice[YK_SEAL_NOTICE_SIZE], const char *seal,
+                          const struct yk_key *site, const char *source, bool admits_browsers)
+{
+    char label[sizeof NOTICE_LABEL " 0 " + YK_ID_MAX + YK_SEAL_SIZE], hex[YK_STREAM_KEY_TEXT_SIZE];
+    struct yk_stream_key signature;
+
+    assert(yk_seal_is_valid(seal) && yk_seal_is_of(seal, site));
+    snprintf(label, sizeof label, NOTICE_LABEL "%s %d %s", source, admits_browsers, seal);
+    yk_key_derive(site, label, signature.bytes);
+    yk_stream_key_format(hex, &signature);
+    snprintf(notice, YK_SEAL_NOTICE_SIZE, "%.41s-%.32s", seal, hex);
+}
+
+bool yk_seal_notice_take(char notice[YK_SEAL_NOTICE_SIZE], struct yk_slice datagram)
+{
+    char text[YK_SEAL_NOTICE_SIZE] = "";
+
+    if (datagram.size != sizeof text - 1) {
+        return false;
+    }
+    memcpy(text, datagram.data, datagram.size);
+    if (strspn(text, DIGITS "-") != datagram.size) {
+        return false;
+    }
+    memcpy(notice, text, sizeof text);
+    return true;
+}
+
+bool yk_seal_notice_read(char seal[YK_SEAL_SIZE], const char *notice, const struct yk_auth *auth,
+                         const char *source, bool admits_browsers)
+{
+    char expected[YK_SEAL_NOTICE_SIZE];
+    const struct yk_key *site = key_of(notice, auth);
+
+    snprintf(seal, YK_SEAL_SIZE, "%.41s", notice);
+    if (site == nullptr || strlen(notice) != sizeof expected - 1 || !yk_seal_is_valid(seal)) {
+        return false;
+    }
+    yk_seal_notice_write(expected, seal, site, source, admits_browsers);
+    return yk_hash_equal(expected, notice, sizeof expected);
 }
 
 void yk_stream_key_format(char out[YK_STREAM_KEY_TEXT_SIZE], const struct yk_stream_key *key)

@@ -27,6 +27,7 @@
 #define PCR_LEAD_US 200000     /* a frame must have arrived before it is due: ISO 13818-1, 2.4.2 */
 #define SEND_TIMEOUT_US 3000000
 #define WARNING_PERIOD_US 60000000
+#define NOTICE_PERIOD_US 1000000
 
 struct yk_sender {
     int socket;
@@ -44,6 +45,7 @@ struct yk_sender {
     struct yk_pacer pacer;
     struct yk_sealer sealer;
     pid_t sealing_process;
+    int64_t next_notice_at;
     int sent, error;       /* for the current packet: datagrams, and errno of a failed send */
     int64_t failing_since; /* 0 while datagrams get out */
     int64_t next_warning_at;
@@ -87,6 +89,10 @@ static void send_sealed(void *context, struct yk_slice datagram)
                 "cannot encrypt: out of memory or nonces");
         yk_status_failed(&failure);
         _exit(YK_EXIT_NOT_YET);
+    }
+    if (av_gettime_relative() >= sender->next_notice_at) {
+        sender->next_notice_at = av_gettime_relative() + NOTICE_PERIOD_US;
+        send_datagram(sender, yk_slice_of(sender->sealer.notice));
     }
     send_datagram(sender, (struct yk_slice){sealed, size});
 }

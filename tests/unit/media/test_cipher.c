@@ -8,6 +8,7 @@
 
 #define SITE_KEY "a site key for tests only"
 #define SEAL "168174eb-000102030405060708090a0b0c0d0e0f"
+#define NOTICE SEAL "-dc7a57c773bf5c6cd00682eb499b8f9a"
 
 static struct yk_auth auth;
 static struct yk_refusal why;
@@ -81,10 +82,37 @@ START_TEST(a_seal_selects_one_of_the_two_site_keys)
     ck_assert_mem_eq(&key, &unsealer.key, sizeof key);
     yk_auth_init(&auth, BYTES("new"), BYTES(""));
     ck_assert(!yk_seal_derive(&key, SEAL, &auth, &why));
-    ck_assert(yk_seal_draw(one, &auth.key, &why) && yk_seal_draw(other, &auth.key, &why));
+    ck_assert(yk_seal_draw(one, &auth.key, 7, &why) && yk_seal_draw(other, &auth.key, 7, &why));
+    ck_assert_uint_eq(yk_seal_number(one), 7);
     ck_assert_str_ne(one, other);
     ck_assert(yk_seal_derive(&key, one, &auth, &why));
-    ck_assert(!yk_seal_draw(one, &auth.next, &why));
+    ck_assert(!yk_seal_draw(one, &auth.next, 7, &why));
+}
+END_TEST
+
+START_TEST(a_notice_is_valid_only_unchanged_and_for_its_source_and_viewers)
+{
+    char notice[YK_SEAL_NOTICE_SIZE], seal[YK_SEAL_SIZE];
+
+    start(0);
+    yk_seal_notice_write(notice, SEAL, &auth.key, "menu", true);
+    ck_assert_str_eq(notice, NOTICE);
+    ck_assert(yk_seal_notice_read(seal, NOTICE, &auth, "menu", true));
+    ck_assert_str_eq(seal, SEAL);
+    ck_assert(!yk_seal_notice_read(seal, NOTICE, &auth, "menu", false));
+    ck_assert(!yk_seal_notice_read(seal, NOTICE, &auth, "news", true));
+    ck_assert(!yk_seal_notice_read(seal, NOTICE "0", &auth, "menu", true));
+    for (size_t i = 0; i < sizeof notice - 1; i++) {
+        notice[i] = notice[i] == '0' ? '1' : '0';
+        ck_assert(!yk_seal_notice_read(seal, notice, &auth, "menu", true));
+        notice[i] = '\0';
+        ck_assert(!yk_seal_notice_read(seal, notice, &auth, "menu", true));
+        notice[i] = NOTICE[i];
+    }
+    yk_auth_init(&auth, BYTES("new"), BYTES(SITE_KEY));
+    ck_assert(yk_seal_notice_read(seal, NOTICE, &auth, "menu", true));
+    yk_auth_init(&auth, BYTES("new"), BYTES(""));
+    ck_assert(!yk_seal_notice_read(seal, NOTICE, &auth, "menu", true));
 }
 END_TEST
 
@@ -191,6 +219,7 @@ int main(void)
 {
     const TTest *const tests[] = {the_vector_of_the_protocol_matches,
                                   a_seal_selects_one_of_the_two_site_keys,
+                                  a_notice_is_valid_only_unchanged_and_for_its_source_and_viewers,
                                   an_invalid_seal_or_key_is_never_taken_for_a_plain_stream,
                                   altered_and_truncated_datagrams_leave_no_trace,
                                   each_counter_is_accepted_once_within_the_window,

@@ -21,6 +21,7 @@ void yk_decryption_start(struct yk_decryption *decryption, const struct yk_strea
             has_key(&previous, key) ? previous : (struct yk_unsealer){.key = *key};
     }
     decryption->sender.port = 0;
+    decryption->notice[0] = '\0';
     decryption->rejected = 0;
 }
 
@@ -32,6 +33,9 @@ bool yk_decryption_handle(struct yk_decryption *decryption, struct yk_address *f
 
     if (!decryption->current.key.is_set) {
         return true;
+    }
+    if (yk_seal_notice_take(decryption->notice, *datagram)) {
+        return false;
     }
     size = yk_cipher_unseal(&decryption->current, decryption->plain, *datagram);
     if (size == 0) {
@@ -62,5 +66,6 @@ void yk_decryption_report(const struct yk_decryption *decryption, struct yk_scre
         facts->datagrams += decryption->rejected;
         facts->silent_ms = silent_ms;
         yk_screen_cause_set(facts, YK_FAULT_DECRYPTION_FAILED, "");
+        memcpy(facts->notice, decryption->notice, sizeof facts->notice);
     }
 }

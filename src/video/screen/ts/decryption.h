@@ -11,6 +11,7 @@ struct yk_decryption {
     struct yk_address sender; /* of the accepted datagrams; port 0: none yet */
     uint64_t rejected;        /* since the last accepted one */
     yk_time first_rejected_at, last_rejected_at;
+    char notice[YK_SEAL_NOTICE_SIZE]; /* the last one; only the agent can check it */
     uint8_t plain[YK_PLAIN_MAX];
 };
 

@@ -1,5 +1,5 @@
 /* What a source announces with each choice of encryption, and the ranges of nonces that it gives to
- * its encoder processes. */
+ * its encoder processes; which seals a screen takes from the stream. */
 #include "drivers/igmp/igmp_internal.h"
 #include "lib/suite.h"
 
@@ -21,6 +21,10 @@ static void announce(void *host, const char *media)
     announcements++;
 }
 
+static void ignore_log(void *, enum yk_log_level, const char *, ...)
+{
+}
+
 static void set_key(const char *key)
 {
     yk_auth_init(&auth, yk_slice_of(key), yk_slice_of(""));
@@ -28,7 +32,10 @@ static void set_key(const char *key)
 
 static void start(enum yk_encryption encryption, const char *media)
 {
-    self = (struct yk_igmp){.env = {.credentials = credentials, .announce = announce},
+    self = (struct yk_igmp){.env = {.site.node_id = "menu",
+                                    .credentials = credentials,
+                                    .announce = announce,
+                                    .log = ignore_log},
                             .settings = {.has_encoder = true, .encryption = encryption}};
     announcements = 0;
     set_key("a site key for tests only");
@@ -79,14 +86,48 @@ START_TEST(a_new_key_follows_the_last_range)
     ck_assert_uint_eq(first.counter, 0);
     ck_assert_mem_ne(first.key, last.key, sizeof first.key);
     ck_assert_uint_eq(announcements, 2);
+    ck_assert_uint_gt(yk_seal_number(first.notice), yk_seal_number(last.notice));
+}
+END_TEST
+
+/* The source draws its next seal. */
+static struct yk_sealer restart(void)
+{
+    ck_assert(yk_igmp_sealing_renew(&self));
+    return yk_igmp_sealing_next_run(&self);
+}
+
+START_TEST(a_screen_takes_only_a_higher_number_or_what_a_live_source_announces)
+{
+    start(YK_ENCRYPTION_PLAYERS, "{}");
+
+    struct yk_sealer older = restart(), heard = restart();
+    struct yk_igmp_media media = self.media;
+    struct yk_sealer newer = restart();
+
+    memcpy(media.key_seal, media.seal, sizeof media.seal);
+    ck_assert(!yk_igmp_sealing_follow(&self, &media, "menu", false, older.notice));
+    ck_assert(!yk_igmp_sealing_follow(&self, &media, "news", false, newer.notice));
+    ck_assert(yk_igmp_sealing_follow(&self, &media, "menu", true, newer.notice));
+    ck_assert_mem_eq(media.key.bytes, newer.key, sizeof newer.key);
+    for (int i = 0; i < 20; i++) { /* the same number, with other random halves */
+        self.sealing.seals--;
+        ck_assert(!yk_igmp_sealing_follow(&self, &media, "menu", false, restart().notice));
+    }
+    ck_assert(!yk_igmp_sealing_follow(&self, &media, "menu", false, heard.notice));
+    ck_assert(yk_igmp_sealing_follow(&self, &media, "menu", true, ""));
+    ck_assert_mem_eq(media.key.bytes, heard.key, sizeof heard.key);
+    ck_assert(
+        !yk_igmp_sealing_follow(&self, &(struct yk_igmp_media){}, "menu", true, newer.notice));
 }
 END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {only_the_default_admits_browsers,
-                                  only_the_default_follows_the_key_in_force,
-                                  a_new_key_follows_the_last_range, NULL};
+    const TTest *const tests[] = {
+        only_the_default_admits_browsers, only_the_default_follows_the_key_in_force,
+        a_new_key_follows_the_last_range,
+        a_screen_takes_only_a_higher_number_or_what_a_live_source_announces, NULL};
 
     return suite_main("igmp sealing", tests);
 }

@@ -199,7 +199,7 @@ static void on_media(void *host, const char *text)
 static struct yk_driver_credentials credentials(void *host)
 {
     (void)host;
-    return (struct yk_driver_credentials){&auth, "desk-input"};
+    return (struct yk_driver_credentials){.auth = &auth, .source = "desk-input"};
 }
 
 static void on_log(void *host, enum yk_log_level level, const char *format, ...)
