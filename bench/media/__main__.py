@@ -18,6 +18,7 @@ Prints `name key=value` lines and applies no thresholds. The parts:
   loss      time with a damaged picture at 0.1 % and 1 % loss, repair overhead and the largest burst
   cable     a healthy screen's picture while another screen loses 10 %
   switch    from `yoke pair` to the new picture, and black frames
+  start     from the start of a source's agent to the picture, for the test pattern and an HDMI stick, beside GStreamer
   blank     a player's CPU time with power=off, relative to playing 720p25, and the time until its picture is back
   hours     only if named: private memory of agents, encoder and player, each minute for two hours on one stream
 
@@ -37,7 +38,7 @@ sys.dont_write_bytecode = True
 import lab
 from case import Skip
 from figures import describe_machine, say
-from media import card, latency, loss, studio, switching, sync, unattended, viewing, wall
+from media import card, latency, loss, starting, studio, switching, sync, unattended, viewing, wall
 
 PARTS = {
     "latency": latency.run,
@@ -48,6 +49,7 @@ PARTS = {
     "loss": loss.run,
     "cable": loss.run_bad_cable,
     "switch": switching.run,
+    "start": starting.run,
     "tv": viewing.run,
     "tv-loss": viewing.run_loss,
     "tv-long": viewing.run_long,

@@ -107,9 +107,9 @@ class Studio(Lab):
 
     def add_source(
         self, host: Host, settings: dict[str, object], group: str = GROUP, env: dict[str, str] | None = None
-    ) -> None:
+    ) -> Agent:
         """Starts a source's agent, with the host's name as its ID."""
-        source = Agent(
+        source: Agent = Agent(
             host,
             host.name,
             "producer",
@@ -120,6 +120,7 @@ class Studio(Lab):
         self._operator.wait_hears(host.name)
         if group == GROUP and "source" in settings:
             self.tap.key = StreamKey(source)
+        return source
 
     def add_desktop_source(self, desktop: Display, **settings: object) -> None:
         self.add_source(desktop.host, {"source": "desktop", **settings}, env={"DISPLAY": desktop.display})

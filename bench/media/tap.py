@@ -10,7 +10,7 @@ from collections.abc import Iterator
 import screen
 from lab import Host
 from relay import AUDIO_PID
-from stream_key import StreamKey
+from stream_key import StreamKey, is_notice
 
 SO_RCVBUFFORCE, SO_TIMESTAMPNS = 33, 35
 TIMESPEC = struct.Struct("ll")
@@ -65,7 +65,7 @@ class Tap:
     def between(self, start: float, end: float) -> list[Datagram]:
         """Decrypts only now, so that this work does not disturb a measurement."""
         self.read()
-        found = [datagram for datagram in self.datagrams if start <= datagram.at < end]
+        found = [datagram for datagram in self.datagrams if start <= datagram.at < end and not is_notice(datagram.data)]
         if self.key is None:
             return found
         return [dataclasses.replace(datagram, data=self.key.decrypt(datagram.data)) for datagram in found]

@@ -10,7 +10,7 @@ import case
 import screen
 import sound_card
 from figures import say
-from lab import wait_for
+from lab import Process, wait_for
 from media import loss, sync, tap
 from media.display import FULL_HD, SMALL, Display
 from media.latency import default_kbits_per_s
@@ -30,6 +30,8 @@ LOSS_ROUND_S = 20
 LONG_ROUND_S = 100
 LOG_DELAY_S = 0.2  # of the sound card
 AUDIO_PORT = screen.PORT + 2
+GSTREAMER_UDP = "multicast-iface=eth0 port"
+GSTREAMER_CARD = "v4l2src io-mode=mmap"
 
 Pipeline = Callable[[Studio, Stick, Display], None]
 
@@ -67,9 +69,13 @@ YOKE_WAYS: dict[str, Pipeline] = {
 }
 
 
-def start_gstreamer(studio: Studio, stick: Stick, display: Display) -> None:
-    """RTP with Opus and without repair. One clock times both tracks, after a jitter buffer of 40 ms."""
-    udp, jitter = "multicast-iface=eth0 port", "rtpjitterbuffer latency=40"
+def gstreamer_command(chains: list[list[str]]) -> list[str]:
+    return ["gst-launch-1.0", "--quiet", *" ".join(" ! ".join(chain) for chain in chains).split()]
+
+
+def start_gstreamer_screen(display: Display) -> None:
+    """One clock times both tracks, after a jitter buffer of 40 ms."""
+    udp, jitter = GSTREAMER_UDP, "rtpjitterbuffer latency=40"
     receiver = [
         [
             f"udpsrc address={GROUP} {udp}={screen.PORT} buffer-size={4 << 20}",
@@ -91,9 +97,20 @@ def start_gstreamer(studio: Studio, stick: Stick, display: Display) -> None:
             "alsasink buffer-time=40000 processing-deadline=0 provide-clock=false",
         ],
     ]
+    display.host.spawn(
+        "gstreamer-screen",
+        gstreamer_command(receiver),
+        {"DISPLAY": display.display, **display.env, **sound_card.install_card(display.host)},
+    )
+    wait_for("GStreamer joins the group", lambda: GROUP in display.host.memberships())
+
+
+def start_gstreamer_sender(studio: Studio, stick: Stick, video: str) -> Process:
+    """RTP with Opus and without repair."""
+    udp = GSTREAMER_UDP
     sender = [
         [
-            "v4l2src io-mode=mmap",
+            video,
             "videoconvert dither=none chroma-mode=none",
             "video/x-raw,format=I420",
             "queue max-size-buffers=1 leaky=downstream",
@@ -110,17 +127,13 @@ def start_gstreamer(studio: Studio, stick: Stick, display: Display) -> None:
             f"udpsink host={GROUP} {udp}={AUDIO_PORT} sync=false async=false",
         ],
     ]
+    process: Process = stick.host.spawn("gstreamer-source", gstreamer_command(sender), stick.env)
+    return process
 
-    def command(chains: list[list[str]]) -> list[str]:
-        return ["gst-launch-1.0", "--quiet", *" ".join(" ! ".join(chain) for chain in chains).split()]
 
-    display.host.spawn(
-        "gstreamer-screen",
-        command(receiver),
-        {"DISPLAY": display.display, **display.env, **sound_card.install_card(display.host)},
-    )
-    wait_for("GStreamer joins the group", lambda: GROUP in display.host.memberships())
-    stick.host.spawn("gstreamer-source", command(sender), stick.env)
+def start_gstreamer(studio: Studio, stick: Stick, display: Display) -> None:
+    start_gstreamer_screen(display)
+    start_gstreamer_sender(studio, stick, GSTREAMER_CARD)
     studio.wait_for_motion(display)
 
 
