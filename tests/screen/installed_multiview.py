@@ -102,6 +102,16 @@ def check_tiles(box: Machine) -> None:
     box.run("systemctl start yoke-agent@tennis && yoke pair quad-4 menu")
 
 
+def check_upgrade(box: Machine) -> None:
+    """Only an upgrade from a release whose X server admitted everybody restarts that server."""
+    for former, restarts in (("0.11.0", False), ("0.10.0+deb12", True)):
+        server = box.run("systemctl show -P MainPID yoke-x")
+        box.run(f"DPKG_MAINTSCRIPT_PACKAGE=yoke-screen /var/lib/dpkg/info/yoke-screen.postinst configure {former}")
+        equal(box.run("systemctl show -P MainPID yoke-x") != server, restarts, f"a restart after {former}")
+    wait_tiles(box, 7, "red", "lime", "blue", "yellow")
+    true(box.type("DISPLAY=:7 xset q", user=65534).exit != 0, "another user can connect to the X server")
+
+
 def check_other_screens(box: Machine) -> None:
     box.run(f"systemctl stop yoke-x && rm -r /run/systemd/system/yoke-x.service.d && systemd-run {XVFB.format(8)}")
     start_display, add_source = manual.blocks(PAGE, "Send a multiview to other screens")
@@ -155,6 +165,7 @@ def test_tiles_and_speakers_work_as_the_manual_shows(lab: Lab) -> None:
     box.run("apt install ./yoke*.deb")
     install_equipment(box)
     check_tiles(box)
+    check_upgrade(box)
     check_other_screens(box)
     check_speaker(box)
     check_radio(lab, box)

@@ -52,7 +52,7 @@
 #include "media/seal.h"
 
 #define YK_SCREEN_DIRECTORY "/run/yoke-screen"
-#define YK_SCREEN_OWN_DISPLAY ":7" /* of yoke-x.service, which admits every local user */
+#define YK_SCREEN_OWN_DISPLAY ":7" /* of yoke-x.service, which admits yoke's users by itself */
 #define YK_GATEWAY_SOCKET_VARIABLE "YOKE_GATEWAY_SOCKET"
 #define YK_GATEWAY_SOCKET "/run/yoke-gateway.sock"
 #define YK_SCREEN_MESSAGE_MAX YK_FRAME_MAX
