@@ -3,6 +3,7 @@
 #include <sys/mman.h>
 
 #include "base/handle.h"
+#include "config/key_mark.h"
 #include "shell/agent_internal.h"
 #include "shell/agent_tv_tuner.h"
 
@@ -131,6 +132,7 @@ bool yk_agent_node_open(struct yk_agent_node *node, struct yk_refusal *why)
     const struct yk_config *config = node->config;
     uv_loop_t *loop = &node->agent->loop;
 
+    yk_key_mark_set(config->state_file, node->agent->args->auth->key.set);
     yk_hook_open(&node->hook, loop);
     node->hook.log = &node->log;
     uv_timer_init(loop, &node->timer);

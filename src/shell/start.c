@@ -14,6 +14,7 @@
 #include "config/config_site.h"
 #include "config/guard.h"
 #include "config/key.h"
+#include "config/key_mark.h"
 #include "config/store.h"
 #include "diagnosis/remedy.h"
 #include "media/multicast.h"
@@ -225,6 +226,7 @@ int yk_start_commission(const struct yk_start_options *options, const struct yk_
     if (!made) {
         return refuse(&why);
     }
+    yk_key_mark_set(config->state_file, config->key_choice == YK_KEY_CHOICE_FILE);
     snprintf(line, sizeof line, "%s commissioned; its state is in %.900s", config->id.text,
              config->state_file);
     yk_start_print_error(line);

@@ -61,7 +61,7 @@ def test_the_first_node_begins_a_site_and_remove_leaves_only_that(lab):
     refused(box.yoke("remove", "camera-1"), 75, "in use")
     process.end()
     planned = exits(box.yoke("remove", "camera-1", "--dry-run"), 0, "dry").out
-    true("/etc/yoke/camera-1.json" in planned and ",.wake,.lock,}" in planned, planned)
+    true("/etc/yoke/camera-1.json" in planned and ",.wake,.lock,.keyed,}" in planned, planned)
     exits(box.yoke("remove", "camera-1"), 0, "remove")
     refused(box.yoke("remove", "camera-1"), 64, "no such node")
     box.write("odd.json", {"state_file": "site.psk"})

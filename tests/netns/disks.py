@@ -126,4 +126,4 @@ def test_what_a_user_may_not_read_or_write_is_named(lab):
     made.config_file.chmod(0o600)
     case.refused(run("agent", "--config", made.config_file), 78, made.config_file, "Permission denied")
     case.refused(run("keygen", made.dir / "x.psk"), 73, made.dir / "x.psk", "Permission denied")
-    equal(listing(made.host, made.state_dir), {"state.json"}, "files")
+    equal(listing(made.host, made.state_dir), {"state.json", "state.json.keyed"}, "files")

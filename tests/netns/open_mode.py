@@ -7,12 +7,14 @@ import agent
 from box import Box
 from case import equal, exits, refused, run_agent, true, wait_both
 from installer import Installer
+from lab import wait_for
 from node_folder import Folder
 from reload import reload
 
 NETWORK = {"network": {"interface": "eth0"}}
 KEY_FILE = "/etc/yoke/site.psk"
 MISSING = "psk_file: missing"
+LOST = "this node has had a site key"
 UNCHANGED = "nothing was changed"
 ADD = ("add", "source", "camera", "--stream", "239.10.0.5:5004", "--no-service")
 
@@ -21,6 +23,18 @@ def forget_key(folder, node_id):
     config = json.loads(folder.file(node_id).read_text())
     del config["psk_file"]
     folder.file(node_id).write_text(json.dumps(config))
+
+
+def lose_key(box):
+    for name in ("site.json", "site.psk"):
+        (box.etc / name).unlink()
+
+
+def expect_lost_key(node):
+    for options in ((), ("--check",)):
+        refusal = run_agent(node, *options)
+        refused(refusal, 78, node.config_file, MISSING, LOST, "/etc/yoke/site.json", "site.psk", '"psk_file": null')
+        true("OPEN" not in refusal.err, repr(refusal))
 
 
 def test_a_node_without_a_key_is_commissioned_after_either_remedy(lab):
@@ -81,6 +95,77 @@ def test_a_reload_drops_a_key_only_for_null(lab):
     box.write("site.json", {**NETWORK, "psk_file": None})
     reload(node)
     equal(node.status()["key"], None, "its key")
+
+
+def test_a_node_that_has_had_a_key_starts_open_only_for_null(lab):
+    box = Installer(lab).box
+    unused, stored = (box.node(node_id, "consumer").commission() for node_id in ("unused", "stored"))
+    (box.state / "stored.json.keyed").unlink()  # as 0.10.0 has left it
+    stored.start().stop()
+    lose_key(box)
+    expect_lost_key(unused)
+    expect_lost_key(stored)
+    refused(box.yoke("change", "stored", "--name", "Bar", "--no-service"), 78, LOST)
+    box.write("site.json", {**NETWORK, "psk_file": None})
+    equal(stored.start().status()["key"], None, "its key with null")
+    stored.stop()
+    box.write("site.json", NETWORK)
+    equal(stored.start().status()["key"], None, "its key after it has run open by choice")
+    expect_lost_key(unused)
+
+
+def test_a_host_that_has_lost_its_key_joins_again_but_begins_no_site_by_accident(lab):
+    one, two = Box(lab, "one"), Box(lab, "two")
+    one.write("site.psk", agent.KEY, 0o600)
+    one.write("site.json", {"network": {"interface": "eth0", "port": 9753}, "psk_file": KEY_FILE})
+    token = exits(one.yoke("invite"), 0, "invite").out.strip()
+    check = ("agent", "--config", "/etc/yoke/camera.json", "--check")
+    exits(two.yoke(*ADD), 0, "the node that begins a site")
+    for remedy in (("join", token), ("keygen", "--interface", "eth0")):
+        lose_key(two)
+        refused(two.yoke(*check), 78, LOST)
+        refused(
+            two.yoke("add", "source", "door", "--stream", "239.10.0.6:5004", "--no-service"), 78, "camera.json", LOST
+        )
+        equal([path.name for path in two.etc.iterdir()], ["camera.json"], "the files")
+        fingerprint = exits(two.yoke(*remedy), 0, remedy[0]).out
+        key = exits(two.yoke(*check), 0, "check").out.split("key: ")[1][:8]
+        true(key in fingerprint, f"{key} is not the key of {fingerprint}")
+    lose_key(two)
+    exits(two.yoke("remove", "camera"), 0, "remove")
+    equal(list(two.state.iterdir()), [], "what is left of the node")
+    (two.state / "camera.json.keyed").touch()  # the remove of 0.10.0 leaves it
+    exits(two.yoke(*ADD), 0, "a new node with that ID")
+
+
+def test_a_node_that_cannot_record_its_key_starts_and_records_it_at_a_reload(lab):
+    box = Installer(lab).box
+    node = box.node("tv", "consumer").commission()
+    state = node.state_file.read_bytes()
+    box.host.run(["mount", "-t", "tmpfs", "-o", "nr_inodes=3,mode=0700", "tmpfs", "/var/lib/yoke"])
+    disk = box.host.root / "var/lib/yoke"
+    (disk / "tv.json").write_bytes(state)
+    node.start(wait=False).process.wait_log("state-not-saved")
+    equal(sorted(path.name for path in disk.iterdir()), ["tv.json", "tv.json.lock"], "the files of a full disk")
+    box.host.run(["mount", "--options-mode=ignore", "-o", "remount,nr_inodes=100", "/var/lib/yoke"])
+    reload(node)
+    wait_for("the record", (disk / "tv.json.keyed").exists)
+
+
+def test_a_folder_starts_no_node_that_has_lost_its_key(lab):
+    folder = Folder(Box(lab, "one").host)
+    folder.add_screen("a")
+    folder.add_screen("b")
+    process = folder.start()
+    folder.wait("both run", lambda nodes: len(nodes) == 2)
+    process.end()
+    for node_id in "ab":
+        forget_key(folder, node_id)
+    for options in ((), ("--check",)):
+        refused(folder.run(*options), 78, f"a.json: {MISSING}, but {LOST}", f"b.json: {MISSING}, but {LOST}")
+    folder.change("b", psk_file=None)
+    folder.start().wait_log("a: not started: ")
+    folder.wait("only the node with null runs", lambda nodes: set(nodes) == {"b"})
 
 
 def test_add_makes_an_open_node_only_for_null(lab):
@@ -149,3 +234,6 @@ def test_an_open_site_gets_a_key_in_the_order_of_the_manual(lab):
         reload(node)
         equal(node.status()["key"], fingerprint, "the key after the reload")
     wait_both(*nodes)
+    nodes[0].stop()
+    lose_key(boxes[0])
+    expect_lost_key(nodes[0])

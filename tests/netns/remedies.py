@@ -55,9 +55,9 @@ def test_a_host_moves_to_another_site_and_no_node_runs_without_a_key(lab: Lab) -
         return status
 
     def expect_no_open_start() -> None:
-        refused(bar.yoke("agent", "--config", "/etc/yoke/tv.json"), 78, "does not exist")
+        refused(bar.yoke("agent", "--config", "/etc/yoke/tv.json"), 78, "has had a site key")
 
-    refused(bar.yoke("join", token), 73, "move all files out of /etc/yoke", "all but site.json and site.psk")
+    refused(bar.yoke("join", token), 73, "move site.json and site.psk out of /etc/yoke")
     move, join, restart = manual.blocks("docs/install/site-key.md", "Move a host to another site")
     equal(run(move), 0, "moving the files")
     expect_no_open_start()

@@ -13,7 +13,7 @@ from lab import wait_for
 
 def leftovers(dec):
     """Names in the state directory that are neither the state nor its lock."""
-    return sorted(set(os.listdir(dec.state_dir)) - {"state.json", "state.json.lock"})
+    return sorted(set(os.listdir(dec.state_dir)) - {"state.json", "state.json.keyed", "state.json.lock"})
 
 
 def test_a_restarted_decoder_shows_its_saved_pairing_again(lab):

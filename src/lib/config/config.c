@@ -13,6 +13,7 @@
 #include "config/config_defaults.h"
 #include "config/config_media.h"
 #include "config/config_site.h"
+#include "config/key_mark.h"
 #include "core/wire/json.h"
 #include "service/log.h"
 #include "tv_tuner/tv_tuner.h"
@@ -284,7 +285,8 @@ static bool set_all(struct yk_config *config, json_t *root, struct yk_refusal *w
            yk_config_set_media(config, json_object_get(root, "media"), why);
 }
 
-/* The host has joined a site, so a node that names no key was forgotten, or has lost `site`. */
+/* If the host has a key or the node has had one, a node that names none was forgotten, or has lost
+ * `site`. */
 static bool check_host_key(const struct yk_config *config, const char *path, const char *site,
                            struct yk_refusal *why)
 {
@@ -295,7 +297,7 @@ static bool check_host_key(const struct yk_config *config, const char *path, con
     }
     snprintf(key, sizeof key, "%.*s" YK_SITE_KEY_NAME, (int)(yk_file_base(site) - site), site);
     if (!yk_file_is_there(key)) {
-        return true;
+        return !yk_key_mark_is_set(config->state_file) || yk_key_mark_refuse(path, why);
     }
     if (config->has_foreign_site) {
         return yk_refuse(why, YK_EXIT_CONFIG,

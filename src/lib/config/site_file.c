@@ -18,6 +18,7 @@
 #include "config/folder.h"
 #include "config/guard.h"
 #include "config/key.h"
+#include "config/key_mark.h"
 
 #define FILE_NAME "site.json"
 #define MANUAL "docs/install/site-key.md"
@@ -79,13 +80,12 @@ static bool refuse_other_site(const struct writing *writing, const struct yk_key
                          "the node files in %s; to leave that site, see " MANUAL,
                          writing->file, name_of(key), writing->site->folder);
     }
-    return yk_refuse(
-        why, YK_EXIT_CANNOT_MAKE,
-        "%s: already exists and belongs to another site (current key %s, new key %s); "
-        "to leave that site, move all files out of %s, so that no node runs without a key; then "
-        "join, move back all but " FILE_NAME " and " YK_SITE_KEY_NAME
-        ", and restart the services (see " MANUAL ")",
-        writing->file, name_of(key), name_of(&writing->auth.key), writing->site->folder);
+    return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "%s: already exists and belongs to another site (current key %s, new key %s); "
+                     "to leave that site, move " FILE_NAME " and " YK_SITE_KEY_NAME
+                     " out of %s, join, and restart the services (see " MANUAL ")",
+                     writing->file, name_of(key), name_of(&writing->auth.key),
+                     writing->site->folder);
 }
 
 /* Compares the site that this host is in. */
@@ -177,6 +177,15 @@ static bool is_new_node(json_t *root, const char *path)
     return has_no_state && json_object_get(root, "psk_file") == NULL;
 }
 
+/* Such a file waits too: its node does not start again without a key. */
+static bool has_lost_key(const json_t *root)
+{
+    const char *state = json_string_value(json_object_get(root, "state_file"));
+
+    return json_object_get(root, "psk_file") == nullptr && state != nullptr &&
+           yk_key_mark_is_set(state);
+}
+
 static bool check_node(const struct writing *writing, const char *path, struct yk_refusal *why)
 {
     json_t *root = yk_config_read(path, why);
@@ -189,6 +198,8 @@ static bool check_node(const struct writing *writing, const char *path, struct y
     change = find_change(root, &writing->site->network);
     if (json_object_get(root, "node") == NULL || is_new_node(root, path)) {
         change = NULL; /* no node runs with this file */
+    } else if (has_lost_key(root)) {
+        good = !writing->site->is_implied || yk_key_mark_refuse(path, why);
     } else if (json_object_get(root, "psk_file") == NULL) {
         good = yk_refuse(
             why, YK_EXIT_CONFIG,

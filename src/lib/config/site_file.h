@@ -16,7 +16,8 @@ struct yk_site_file {
     struct yk_network network;
     bool
         was_there; /* gets true when this host had the same site already, and nothing was written */
-    bool is_new;   /* set by yk_site_file_begin */
+    bool is_implied; /* nobody has asked for it, so a node that has lost its key prevents it */
+    bool is_new;     /* set by yk_site_file_begin */
     char fingerprint[YK_FINGERPRINT_SIZE]; /* gets that of the key */
 };
 
@@ -30,8 +31,8 @@ bool yk_site_file_is_relay(const char *path);
 bool yk_site_file_check(const char *folder, struct yk_refusal *why);
 
 /* Writes the key and then the file that names it, or neither; a file is never replaced. Refuses
- * when this host is in another site, and when one of its nodes would change: a commissioned
- * one without a psk_file, or one that would move to another network. The refusal names the file. */
+ * when this host is in another site, and when one of its nodes would change: one that runs
+ * open without a psk_file, or one that would move to another network. The refusal names the file. */
 bool yk_site_file_write(struct yk_site_file *site, struct yk_slice key, struct yk_refusal *why);
 
 /* The same with a new key: the beginning of a site. */

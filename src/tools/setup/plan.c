@@ -13,14 +13,16 @@
 #include "base/owner.h"
 #include "base/run.h"
 #include "command/print.h"
+#include "config/key_mark.h"
 #include "config/store.h"
 #include "drivers/identity_file.h"
 #include "setup/memory.h"
 
 #define COMMAND_LIMIT_S 120 /* systemd itself gives up on a start after 90 s */
 
-static const char *const state_endings[] = {YK_IDENTITY_SUFFIX, ".usbip", ".settings", ".display",
-                                            ".channel",         ".wake",  ".lock",     ""};
+static const char *const state_endings[] = {
+    YK_IDENTITY_SUFFIX, ".usbip", ".settings", ".display", ".channel", ".wake", ".lock",
+    YK_KEY_MARK_SUFFIX, ""};
 #define STATE_ENDINGS (sizeof state_endings / sizeof *state_endings)
 
 static volatile sig_atomic_t is_interrupted;
@@ -312,6 +314,18 @@ static bool make_state(const struct yk_step *step, struct yk_refusal *why)
                     why);
 }
 
+/* Reads the node's file, because an earlier step may have given the host its key. */
+static void mark_key(const struct yk_step *step)
+{
+    struct yk_config *config = yk_array_new(1, sizeof *config);
+    struct yk_refusal ignored; /* the node's start reports it */
+
+    if (yk_config_load_network(config, step->with, YK_SITE_FILE, &ignored)) {
+        yk_key_mark_set(step->what, config->key_choice == YK_KEY_CHOICE_FILE);
+    }
+    free(config);
+}
+
 /* Removes the file if `text` is NULL. A configuration can choose any other directory than the usual
  * one, so there root acts as its owner. */
 static bool write_record(const char *path, const char *text, struct yk_refusal *why)
@@ -389,7 +403,11 @@ static bool do_step(struct yk_plan *plan, const struct yk_step *step, struct yk_
     case YK_STEP_EDIT:
         return edit_file(step->what, step->with, why);
     case YK_STEP_STATE:
-        return make_state(step, why);
+        if (!make_state(step, why)) {
+            return false;
+        }
+        mark_key(step);
+        return true;
     case YK_STEP_RECORD:
         return write_record(step->what, step->with, why);
     case YK_STEP_SUBFOLDER:

@@ -105,7 +105,8 @@ static bool settle_site(struct yk_context *context, json_t *document, struct yk_
         }
     }
     if (access->open) {
-        plan->site = (struct yk_site_file){.folder = YK_SITE_FOLDER, .network = access->network};
+        plan->site = (struct yk_site_file){
+            .folder = YK_SITE_FOLDER, .network = access->network, .is_implied = true};
         yk_plan_add(plan, YK_STEP_SITE, "", YK_SITE_FILE);
     } else {
         copy_site(document, access);
