@@ -74,6 +74,7 @@ class Site:
         )
 
     def add_staff(self) -> None:
+        self.control.offer(*self.sources)
         for number in range(len(self.rooms)):
             self.control.call("PUT", f"/accounts/staff-{number}", {"role": "staff", "rooms": [f"r{number}"]})
 

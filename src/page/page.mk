@@ -35,7 +35,7 @@ CONTROL_SCRIPTS += $(addprefix control/presets/,map.js save_dialog.js report.js 
 CONTROL_STYLES += control/presets/presets.css
 
 # Devices
-CONTROL_SCRIPTS += $(addprefix control/devices/,entries.js edits.js displays.js fields.js replacing.js cause.js outages.js list.js naming.js panel.js tab.js)
+CONTROL_SCRIPTS += $(addprefix control/devices/,entries.js edits.js offers.js displays.js fields.js replacing.js cause.js outages.js list.js naming.js panel.js tab.js)
 CONTROL_STYLES += control/devices/tab.css
 
 # Boxes

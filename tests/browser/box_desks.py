@@ -65,7 +65,7 @@ def add_a_second_computer(venue, admin, box):
     admin.wait_text(PROBLEM, f'The computer "{COMPUTER}" uses this box\'s USB device port')
     keep(admin, "second-computer")
     box.controller.with_name("test.1").mkdir()
-    admin.does(SUBMIT, answer="Till has no room.")
+    admin.does(SUBMIT, answer="Done Added")
     return next(key for key, device in venue.control.devices().items() if device["name"] == "Till")
 
 
@@ -129,7 +129,7 @@ def rooms_of(venue, source):
 def add_a_computer_with_sound(admin, box):
     add(admin, "Computer")
     admin.wait_text(field("device"), "video0")
-    admin.wait_text("dialog[open]", "Without one, only accounts with access to all rooms can use it.")
+    admin.wait_text("dialog[open]", "Available only to accounts with access to all rooms.")
     write(admin, field("name"), "Payroll")
     choose(admin, "The card's own", field("sound_input"))
     choose(admin, "Office", field("room"))
@@ -142,10 +142,12 @@ def add_a_computer_with_sound(admin, box):
     return next(box.etc.glob("*-input.json")).stem.removesuffix("-input")
 
 
-def add_the_keyboard_again(admin, box, computer):
+def add_the_keyboard_again(admin, box, computer, before=lambda: None):
     """Opens the form for a source that exists."""
     admin.run("return askBox('DELETE', arguments[0], pathOf('nodes', arguments[1]))", box.id, f"{computer}-input")
     wait_for("the keyboard's removal", lambda: not list(box.etc.glob("*-input.json")))
+    before()
+    admin.wait("the page to drop it", lambda: not admin.run("return findDevice(arguments[0])", f"{computer}-input"))
     add(admin, "Computer")
     admin.wait_text(field("picture"), "Payroll")
     choose(admin, "Payroll", field("picture"))
@@ -166,9 +168,8 @@ def test_a_computers_form_asks_for_its_room(lab):
         admin.does(SUBMIT, answer="Done Added")
         equal(rooms_of(venue, computer), (["Office"], False), "a source that has a room")
 
-        venue.put("sources", computer, everywhere=True)
-        add_the_keyboard_again(admin, box, computer)
-        admin.wait_text("dialog[open]", "Without one, only accounts")
-        admin.press(SUBMIT)
-        admin.wait_text("body", "Payroll has no room.")
+        add_the_keyboard_again(admin, box, computer, before=lambda: venue.control.offer(computer))
+        admin.wait_text("dialog[open]", "Available only to accounts")
+        admin.does(SUBMIT, answer="Done Added")
+        venue.control.wait_heard(f"{computer}-input")
         equal(rooms_of(venue, computer), ([], False), "a source that all rooms had")

@@ -72,6 +72,7 @@ class Menu:
             for name in ("Menu", "Adverts")
         )
         self.venue.control.wait_heard(self.id, self.other)
+        self.venue.control.offer(self.id, self.other)
         self.path = f"/sources/{self.id}/files"
 
     def file(self, name: str, data: bytes) -> pathlib.Path:

@@ -77,6 +77,7 @@ def test_no_message_dialog_or_tile_shows_a_generated_id(lab: Lab) -> None:
         remove_the_source(venue, admin)
         check_what_still_names_it(admin)
         venue.control.switch([SPARE], PAYROLL)
+        venue.control.offer(PAYROLL)
 
         admin.open("about:blank")
         admin.open(venue.control.link("Anna", "staff", ["Bar"]))

@@ -98,6 +98,9 @@ def name_the_site(admin):
     with dialog(admin, field("Available in")):
         admin.press("Bar")
     admin.tab("setup/rooms")
+    admin.wait_text(".listing", "Laptop")
+    with dialog(admin, "Offer sources"):
+        admin.press("All of them")
     with dialog(admin, ("Terace", "Edit")):
         write(admin, "Name", "Terrace")
     admin.wait_text(".listing", "Terrace TV 9-12")
@@ -121,7 +124,8 @@ def check_staff_tablet(venue, tablet):
     wait_device(venue, "enc-2", note="Election")
 
     before = tablet.run(SOURCE_COLOURS)
-    venue.add("camera", "producer", "Camera", real=False)
+    venue.control.wait_heard(venue.add("camera", "producer", "Camera", real=False))
+    venue.control.offer("camera")
     tablet.wait_text("#sources", "Camera")
     after = tablet.run(SOURCE_COLOURS)
     equal((after[:-1], after[-1][0]), (before, "camera"), "the sources after one was added")

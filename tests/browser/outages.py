@@ -150,6 +150,7 @@ def test_a_host_whose_agents_were_stopped_is_one_problem(lab: Lab) -> None:
 def test_a_dead_host_includes_the_screens_of_its_source_and_outlasts_a_restart(lab: Lab) -> None:
     venue = Venue(lab, {"Lobby": ["Door"]}, [], real=False)
     rack, _ = add_rack(lab, venue, "sat")
+    venue.control.offer("sat")
     venue.control.switch(["lobby-door"], "sat")
     with venue.page(rooms=["Patio", "Lobby"]) as anna:
         rack.silence()

@@ -55,6 +55,7 @@ class Office(Venue):
     def add_laptop(self, source: str) -> None:
         self.crowd.add(source, "producer", source.capitalize(), warnings=["no-presenter"])
         self.control.wait_heard(source)
+        self.control.offer(source)
         link = connect_encoder(self.control, source.encode())
         link.settimeout(None)
         threading.Thread(target=discard_presentations, args=[link], daemon=True).start()

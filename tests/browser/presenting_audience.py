@@ -50,7 +50,10 @@ def test_a_new_laptop_source_asks_for_its_room(lab: Lab) -> None:
         admin.wait_answer("Added Early")
         venue.put("rooms", "Board", screens=[box.id])
         admin.wait_text("#tab-devices", "Board")
-        for name, room, answer in (("Open", "All rooms", "Added Open"), ("Own", "Board", "Added Own to Board")):
+        for name, room, answer in (
+            ("Open", "All rooms", "Added Open to all rooms"),
+            ("Own", "Board", "Added Own to Board"),
+        ):
             begin(name)
             take_shot(admin, "presenting-form")
             admin.audit("the form")
@@ -59,6 +62,6 @@ def test_a_new_laptop_source_asks_for_its_room(lab: Lab) -> None:
     state = venue.control.call("GET", "/state")
     equal(
         {each["name"]: (each["everywhere"], each["id"] in state["rooms"][0]["sources"]) for each in state["sources"]},
-        {"Early": (True, False), "Open": (True, False), "Own": (False, True)},
+        {"Early": (False, False), "Open": (True, False), "Own": (False, True)},
         "which sources are available everywhere, and which belong to the room",
     )

@@ -106,7 +106,7 @@ class Venue:
             self.agents[screen].wait_status("hears the sources", lambda status: {node["id"] for node in status["nodes"]} >= set(source_ids))
         state = self.control.call("GET", "/state")
         for place, source in enumerate(source_ids, len(state["sources"])):
-            self.put("sources", source, place=place)
+            self.put("sources", source, place=place, everywhere=True)
         for place, room in enumerate(filter(None, members), len(state["rooms"]) + 1):
             self.put("rooms", room, screens=members[room], place=place)
 

@@ -245,7 +245,7 @@ def test_every_log_action_reads_as_a_sentence(lab):
         anna.tab("log")
         for text in (
             "Created room Bar",
-            "Updated source News: order",
+            "Updated source News: order, rooms",
             "Created preset Close",
             "Ran preset Close",
             "Undo All of Bar",

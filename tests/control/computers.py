@@ -1,4 +1,4 @@
-"""A room's panels and guests get a computer or a desktop only from an admin. The rules are tested in
+"""A room's panels and guests get a source only from an admin. The rules are tested in
 tests/unit/control/core/test_control_computers.c."""
 
 import api
@@ -26,6 +26,8 @@ def test_a_room_gets_a_computer_only_from_an_admin(lab):
     def offered():
         return {source["id"] for source in guest.call("GET", "/state")["sources"]} & {"laptop", *COMPUTERS}
 
+    equal(offered(), set(), "new sources")
+    control.offer("laptop", "linked")
     equal(offered(), {"laptop", "linked"}, "before the link")
     exits(control.yoke("link", "linked-usb", "linked"), 0, "a link")
     equal(offered(), {"laptop"}, "after it")

@@ -37,6 +37,7 @@ class Site:
         self.crowd.add("sat", "producer", "Sat")
         self.crowd.add("laptop", "producer", "Laptop", warnings=["off-hours", "no-presenter"])
         self.control.wait_heard(*self.crowd.nodes)
+        self.control.offer("sat", "laptop")
         self.control.call("PUT", "/rooms/Bar", {"screens": ["tv"]})
         self.control.call("PUT", "/rooms/Terrace", {"screens": ["patio"]})
         self.control.switch(["tv"], "laptop")

@@ -47,6 +47,7 @@ class Bar:
         for name in ("sat", "news", "door", "yard"):
             case.encoder(lab, name, rack, media={"of": name})
         self.control.wait_heard("left", "right", "sat", "news", "door", "yard")
+        self.control.offer("sat", "news", "door", "yard")
         self.control.call("PUT", "/rooms/Bar", {"screens": ["left", "right"]})
         self.control.call("PUT", "/salvos/Door", {"lines": [{"screen": "room:Bar", "source": "door"}]})
         self.control.switch(["room:Bar"], "sat")

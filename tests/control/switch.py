@@ -26,6 +26,7 @@ def bar(lab, env=None):
     agents = [case.decoder(lab, "tv-1", host, name="Tür"), case.decoder(lab, "tv-2", host), case.decoder(lab, "seat", host, kind="usb"),
               *(case.encoder(lab, name, host, media={"of": name}, kind=kind) for name, kind in (("sat", "hdmi"), ("pc", "hdmi"), ("keys", "usb")))]
     control.wait_heard(*(one.id for one in agents))
+    control.offer("sat", "pc", "keys")
     return control, {one.id: one for one in agents}
 
 

@@ -47,6 +47,7 @@ def bar(lab, env=None, **http):
     for name in ("sat", "news"):
         case.encoder(lab, name, host, media={"of": name})
     control.wait_heard("tv", "patio", "seat", "sat", "news")
+    control.offer("sat", "news")
     control.call("PUT", "/rooms/Bar", {"screens": ["tv"]})
     control.call("PUT", "/rooms/Terrace", {"screens": ["patio"]})
     return control

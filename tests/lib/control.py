@@ -83,6 +83,11 @@ class Control:
                        for one in ids)
         wait_for(f"{self.id}: heard is {heard} of {ids[:5]}", is_so)
 
+    def offer(self, *sources):
+        """Lets accounts that are limited to rooms use these sources, in all rooms."""
+        for source in sources:
+            self.call("PUT", f"/sources/{source}", {"everywhere": True})
+
     def link(self, account, role, rooms=None):
         """Makes the account, and gives an address that signs it in."""
         return self.call("PUT", f"/accounts/{urllib.parse.quote(account)}", {"role": role, "rooms": rooms, "token": True})["link"]

@@ -30,6 +30,7 @@ class Site:
         for table, agents in (("screens", self.screens), ("sources", sources)):
             for number, one in enumerate(agents, 1):
                 self.call("PUT", f"/{table}/{one.id}", {"number": number})
+        self.control.offer(*SOURCES)
         self.call("PUT", "/accounts/panels", {"role": "operator"})
         for name in surfaces:
             wait_surface(self.control, name)

@@ -82,6 +82,7 @@ def test_a_channel_is_changed_on_a_phone_by_command_and_by_a_preset(lab):
     receiver.channels["206"] = ("ESPN", TITLE)
     venue.add("sat-1", "producer", "Sat 1", more={"tuner": receiver.config()})
     venue.control.wait_heard("sat-1")
+    venue.control.offer("sat-1")
     venue.control.switch(["bar-tv-1", "bar-tv-2"], "sat-1")
     with venue.page("Anna", "operator", ["Bar"], size=SIZES[2]) as anna:
         change_on_a_phone(venue, anna, receiver)

@@ -58,6 +58,13 @@ def wait_ready(client: Client) -> None:
     )
 
 
+def offer_sources(admin: Client, laptop_source: str) -> None:
+    wait_ready(admin)
+    wait_for("the menu", lambda: any(source["id"] == "menu" for source in admin.call("GET", "/state")["sources"]))
+    for source in (laptop_source, "menu"):
+        admin.call("PUT", f"/sources/{source}", {"everywhere": True})
+
+
 def check_rooms(office: Office, screen: str, source: str) -> Client:
     """Leaves the TV on the source, and returns the staff of its room."""
     anna, ben = (office.client(office.link(*account)) for account in (("anna", "Meeting"), ("ben", "Lobby")))
@@ -109,6 +116,7 @@ def test_staff_present_on_a_source_that_was_added_in_a_shell(lab: Lab) -> None:
         "warnings beside a server",
     )
     office.furnish("tv")
+    offer_sources(admin, "laptop")
     anna = check_rooms(office, "tv", "laptop")
     office.box.run("yoke change laptop --encrypt")
     wait_ready(anna)
@@ -124,6 +132,7 @@ def test_staff_present_from_chromium_on_a_first_box(lab: Lab) -> None:
     box = owner.state()["boxes"]["adopted"][0]["id"]
     source = owner.api.call("POST", f"/boxes/{box}/nodes", {"type": "laptop", "name": "Laptop"})["node"]
     office.furnish(box)
+    offer_sources(owner.api, source)
     with laptop.Chromium(lab, owner.laptop) as anna:
         anna.sign_in(office.link("anna", "Meeting"))
         anna.present()

@@ -576,6 +576,19 @@ json_t *bar_wait(uint64_t ticket)
     return json_array_get(bar.answers, ticket - 1);
 }
 
+void bar_offer_sources(void)
+{
+    json_t *settings = json_object();
+
+    for (size_t i = 0; i < BAR_NODES; i++) {
+        if (bar.nodes[i].role == YK_ROLE_PRODUCER) {
+            json_object_set_new(settings, bar.nodes[i].id,
+                                json_pack("{s:b, s:b}", "everywhere", true, "for_computer", false));
+        }
+    }
+    json_object_set_new(json_object_get(bar.disk, "records"), "settings", settings);
+}
+
 void bar_open(uint64_t seed)
 {
     static const char *const names[BAR_NODES][2] = {
@@ -608,5 +621,6 @@ void bar_open(uint64_t seed)
                                                       : YK_SETTING_BIT(YK_SETTING_NAME);
         bar_power(names[i][0], true);
     }
+    bar_offer_sources();
     bar_control(true);
 }

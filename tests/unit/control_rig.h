@@ -78,8 +78,11 @@ struct bar {
 };
 extern struct bar bar;
 
-/* Starts the nodes, and control with an empty database; ends what ran before. */
+/* Starts the nodes, and control with the database of bar_offer_sources; ends what ran before. */
 void bar_open(uint64_t seed);
+/* Replaces the stored settings with a choice of all rooms for each source. For the next start of
+ * control. */
+void bar_offer_sources(void);
 void bar_pass(yk_time time);
 
 struct bar_node *bar_node(const char *id);

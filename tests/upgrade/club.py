@@ -28,6 +28,7 @@ NODES = {
 }
 RECORDS = {
     **{f"/rooms/{screen.title()}": {"screens": [screen]} for screen in SCREENS},
+    **{f"/sources/{source}": {"everywhere": True} for source in ("news", "sky")},
     "/site": {"time_zone": ZONE},
     "/accounts/anna": {"role": "operator", "rooms": ["Bar", "Terrace"]},
 }

@@ -110,6 +110,7 @@ def populate(box, admin):
     for path, body in {
         "/screens/tv-1": {"name": "Über the bar", "place": 4, "note": "remote is in the drawer"},
         "/screens/seat": {"follows": "tv-1"},
+        "/sources/sat": {"everywhere": True},
         "/sources/kvm": {"belongs": "sat", "place": 2, "note": "keyboard"},
         "/rooms/Bar": {"screens": list(SCREENS), "sources": ["news"], "place": 1},
         "/salvos/match": {

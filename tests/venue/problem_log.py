@@ -27,6 +27,7 @@ def open_site(lab: Lab) -> tuple[Control, Crowd]:
     ):
         crowd.add(node, role, node.upper())
     control.wait_heard(*crowd.nodes)
+    control.offer("sat", "news", "pc")
     return control, crowd
 
 

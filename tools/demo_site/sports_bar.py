@@ -175,7 +175,7 @@ def configure(control: Control) -> None:
     for place, screen in enumerate(SCREENS, 1):
         put("screens", screen, {"place": place})
     for place, source in enumerate(SOURCES, 1):
-        put("sources", source.id, {"note": source.note, "place": place})
+        put("sources", source.id, {"note": source.note, "place": place, "everywhere": True})
     put("sources", TUNER, {"favourites": satellite.FAVOURITES})
     put("walls", "Main wall", {"layout": f"{video_wall.ROWS}x{video_wall.COLUMNS}", "screens": list(WALL)})
     for place, (name, preset) in enumerate(PRESETS.items(), 1):

@@ -5,6 +5,7 @@ const boxAppliances = (() => {
    *   added: boolean, listed?: Device, problem: string | null}} Appliance
    * @typedef {{appliance: Appliance, chosen: HTMLInputElement, name: HTMLInputElement, room: HTMLInputElement, role: HTMLSelectElement,
    *   channel: HTMLInputElement}} ReviewRow
+   * @typedef {ReturnType<typeof availabilityField>} Availability
    */
 
   const ROLES = [
@@ -84,11 +85,11 @@ const boxAppliances = (() => {
     return [labelled(plain(appliance.host), chosen), device, name, room];
   }
 
-  /**
-   * Only screens get a room: a source in a room would be available nowhere else.
-   * @type {(rows: ReviewRow[], ids: string[]) => Promise<FormAnswer>}
-   */
-  async function assignRooms(rows, ids) {
+  /** @type {(row: ReviewRow) => boolean} */
+  const isNewSource = ({ appliance, role }) => role.value === "source" && !appliance.added && !appliance.listed;
+
+  /** @type {(rows: ReviewRow[], ids: string[], availability: Availability) => Promise<FormAnswer>} */
+  async function assignRooms(rows, ids, availability) {
     const devices = rows
       .map(({ room, role }, index) => ({
         id: ids[index],
@@ -96,11 +97,12 @@ const boxAppliances = (() => {
         room: role.value === "screen" && room.value.trim(),
       }))
       .filter(({ room }) => room);
-    return devices.length > 0 ? api("PUT", "/devices", { devices }) : {};
+    const answer = devices.length > 0 ? await api("PUT", "/devices", { devices }) : {};
+    return answer.error ? answer : availability.offer(ids.filter((_, index) => isNewSource(rows[index])));
   }
 
-  /** @type {(box: string, rows: ReviewRow[], isForced: boolean) => Promise<FormAnswer>} */
-  async function importRows(box, rows, isForced) {
+  /** @type {(box: string, rows: ReviewRow[], isForced: boolean, availability: Availability) => Promise<FormAnswer>} */
+  async function importRows(box, rows, isForced, availability) {
     const appliances = rows.map(({ appliance: { id, host, mac, added, name: known }, name, role, channel }) => ({
       id,
       host,
@@ -118,7 +120,7 @@ const boxAppliances = (() => {
       const lacksChannel = row && needsChannel(row) && row.channel.value === "";
       return { ...answer, field: (lacksChannel ? row.channel : row?.name)?.dataset.member };
     }
-    const rooms = await assignRooms(rows, idsOf(answer.imported));
+    const rooms = await assignRooms(rows, idsOf(answer.imported), availability);
     const remaining = rooms.error ? `Set their rooms under Devices. ${sentence(rooms.text)}` : "";
     say("Imported " + count(rows.length, "appliance"), remaining, rooms.error ? "bad" : "good");
     rows.forEach(({ appliance }) => drafts.delete(appliance.mac ?? appliance.host));
@@ -150,12 +152,14 @@ const boxAppliances = (() => {
       "In Flexible mode, the channels found may be old numbers. Enter each transmitter's video channel from its web interface. " +
         "New receivers keep their picture, and are listed without a source until you switch them.",
     );
+    const availability = availabilityField({ label: "New transmitters are available in" });
     table.body.append(...rows.map((row) => table.row(...cellsOf(row))));
     const dialog = openBoxDialog(
       "Import appliances",
       [
         labelled("Switching mode", mode),
         modeHint,
+        availability.root,
         hint,
         labelled(`All ${rows.length} found`, all),
         table.root,
@@ -168,7 +172,7 @@ const boxAppliances = (() => {
         /** @type {FormAnswer & {reason?: string}} */
         const answer =
           picked().length > 0
-            ? await importRows(box, picked(), isForced.checked)
+            ? await importRows(box, picked(), isForced.checked, availability)
             : pageError("select at least one appliance");
         consent.hidden &&= answer.reason !== "conflict";
         return answer;
@@ -179,6 +183,7 @@ const boxAppliances = (() => {
       all.indeterminate = !all.checked && picked().length > 0;
       rows.forEach(({ room, role }) => setHidden(room, role.value !== "screen"));
       rows.forEach((row) => setHidden(row.channel, !needsChannel(row)));
+      availability.setNeeded(picked().some(isNewSource));
       setHidden(modeHint, mode.value !== "flexible");
       setText(dialog.querySelector(".primary"), "Import " + picked().length);
     }

@@ -110,6 +110,7 @@ const boxNodes = (() => {
       boxSelect(type.adding.boxes?.()),
       (type.adding.fields ?? type.fields)({}),
     ];
+    const availability = type.availability && availabilityField(type.availability);
     const settings = () => ({ type: typeId, ...fields.read() });
     const check = hardwareCheck(type, box, fields);
     /** @type {HTMLDialogElement} */
@@ -120,6 +121,7 @@ const boxNodes = (() => {
       parts: [
         nest(make("div", "field-row names"), type.adding.example ? labelled("Name", name) : "", labelled("Box", box)),
         type.adding.boxNote ? make("p", "quiet", type.adding.boxNote) : "",
+        availability?.root ?? "",
         fields.root,
         check,
       ],
@@ -129,6 +131,7 @@ const boxNodes = (() => {
         const answer = await create(dialog, box.value, node, showProgress);
         if (!answer.error) {
           fields.added?.({ id: answer.node, name: node.name }, answer.link);
+          availability?.save({ id: answer.node, name: node.name });
         }
         return answer;
       },
@@ -148,13 +151,20 @@ const boxNodes = (() => {
     );
     const { kept_type: type, size, frame_rate, seconds, zoom, allow, time_zone, language, show_as_is } = kept;
     const typed = type === "page" ? { type, seconds, zoom, allow, time_zone, language, show_as_is } : { type };
+    const availability = availabilityField();
     /** @type {HTMLDialogElement} */
     const dialog = openBoxDialog(
       "Restore " + deviceName(kept),
-      [hint, labelled("Name", name)],
+      [hint, labelled("Name", name), availability.root],
       "Restore",
-      (showProgress) =>
-        create(dialog, box, { ...typed, name: name.value.trim(), kept: kept.id, size, frame_rate }, showProgress),
+      async (showProgress) => {
+        const node = { ...typed, name: name.value.trim(), kept: kept.id, size, frame_rate };
+        const answer = await create(dialog, box, node, showProgress);
+        if (!answer.error) {
+          availability.save({ id: answer.node, name: node.name });
+        }
+        return answer;
+      },
     );
   }
 

@@ -12,6 +12,7 @@
  * @property {string} title
  * @property {(stored: Partial<BoxNode>) => NodeFields} [fields]
  * @property {{title?: string, icon: string, hint: string, heading: string, example?: string, boxNote?: string, fields?: NodeType["fields"], boxes?: () => AdoptedBox[]}} [adding] without an example, no name is asked for
+ * @property {{isPrivate?: boolean}} [availability] it is a source, and the form that adds it has an availabilityField
  * @property {boolean} [isTried] its input is tried before it is saved
  * @property {boolean} [isUsb] it needs no encoder
  * @property {"capture_devices" | "usb_devices"} [needs]
@@ -409,16 +410,6 @@ const NODE_TYPES = (() => {
       ),
     );
 
-  /**
-   * Unlike an edit of the room, this works before the server has heard the source.
-   * @param {{id: string, name: string}} source
-   * @param {string} room
-   */
-  function addToRoom({ id, name }, room) {
-    const devices = [{ id, role: "source", room }];
-    return saveEdit(`Added ${nameText(name)} to ${nameText(room)}.`, () => api("PUT", "/devices", { devices }));
-  }
-
   /** @returns {NodeFields} */
   function computer() {
     const picture = choice({}, "picture", "Picture", (box) => [
@@ -429,38 +420,26 @@ const NODE_TYPES = (() => {
     ]);
     const name = text({}, "name", "Name", { placeholder: "For example, Edit PC", autocapitalize: "sentences" });
     const card = capture({ has_own_size: true }, false); // sound would delay the pointer
-    const room = selectOf([["", "No room"], ...roomOptions()]);
-    const placing = rows(
-      roomField(room),
-      note("With a room, it can be shown only there. Without one, only accounts with access to all rooms can use it."),
-    );
+    const availability = availabilityField({ isPrivate: true, isOptional: true });
     const kept = note("");
     const update = () => {
       const rooms = inOrder(model.rooms).filter(({ sources }) => sources.includes(picture.control.value));
       [name, card].forEach(({ root }) => setHidden(root, picture.control.value !== ""));
-      setHidden(placing.root, rooms.length > 0);
+      availability.setNeeded(rooms.length === 0);
       setHidden(kept.root, rooms.length === 0);
       setText(kept.root, `It stays available in: ${fewText(idsOf(rooms).map(nameText))}.`);
     };
     picture.control.addEventListener("change", update);
     return {
-      ...rows(picture, name, placing, kept, card, {
+      ...rows(picture, name, { root: availability.root, read: () => ({}) }, kept, card, {
         ...note("Connect the box's USB device port to the computer. The box acts as its keyboard and mouse."),
         offer: update,
       }),
-      added(node) {
-        const existing = model.sources.get(picture.control.value);
-        if (placing.root.hidden) {
-          return;
-        }
-        if (room.value) {
-          addToRoom(existing ?? node, room.value);
-        } else if (existing) {
-          // An admin may have offered it to all rooms before it was a computer.
-          saveEdit(`${sourceName(existing.id)} has no room.`, () =>
-            api("PUT", pathOf("sources", existing.id), { everywhere: false }),
-          );
-        }
+      async added(node) {
+        const source = model.sources.get(picture.control.value) ?? node;
+        // A choice of all rooms lapses when the server first hears the port.
+        await boxNodes.waitUntil(() => findDevice(source.id + "-input"));
+        availability.save(source);
       },
     };
   }
@@ -581,20 +560,6 @@ const NODE_TYPES = (() => {
   const laptop = () =>
     note("To use it, sign in on a laptop, select screens, and press Present. It serves one presenter at a time.");
 
-  /** @returns {NodeFields} */
-  function newLaptopInRoom() {
-    const room = selectOf([["", "Choose a room"], ...roomOptions(), ["*", "All rooms"]]);
-    room.required = true;
-    return {
-      ...rows(roomField(room), note("A source with a room cannot be shown in other rooms."), laptop()),
-      added(node) {
-        if (room.value !== "*") {
-          addToRoom(node, room.value);
-        }
-      },
-    };
-  }
-
   /**
    * Has the fields that the box lists for this appliance.
    * @param {Stored} stored
@@ -650,6 +615,7 @@ const NODE_TYPES = (() => {
     },
     stream: {
       title: "Camera or stream",
+      availability: {},
       fields: withEncryption(stream),
       isTried: true,
       adding: {
@@ -661,6 +627,7 @@ const NODE_TYPES = (() => {
     },
     page: {
       title: "Web page",
+      availability: {},
       fields: withEncryption(page),
       isTried: true,
       adding: {
@@ -672,6 +639,7 @@ const NODE_TYPES = (() => {
     },
     files: {
       title: "Images and videos",
+      availability: {},
       fields: withEncryption(files),
       adding: {
         icon: "image",
@@ -683,6 +651,7 @@ const NODE_TYPES = (() => {
     },
     capture: {
       title: "Capture card",
+      availability: {},
       fields: withEncryption((stored) => rows(capture(stored), tuner(stored))),
       isTried: true,
       needs: "capture_devices",
@@ -695,23 +664,25 @@ const NODE_TYPES = (() => {
     },
     laptop: {
       title: "Laptop",
+      availability: { isPrivate: true },
       fields: withEncryption(laptop),
       adding: {
         icon: "laptop",
         hint: "Present from a laptop's browser",
         heading: "Add a Laptop source",
         example: "Boardroom laptop",
-        fields: withEncryption(() => (model.rooms.size > 0 ? newLaptopInRoom() : laptop())),
         boxes: serverBoxes,
       },
     },
     test: {
       title: "Test pattern",
+      availability: {},
       fields: withEncryption(size),
       adding: { icon: "grid", hint: "Check screens and the network", heading: "Add a test pattern", example: "Test" },
     },
     usb: {
       title: "USB device",
+      availability: {},
       fields: usb,
       isUsb: true,
       needs: "usb_devices",

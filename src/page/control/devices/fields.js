@@ -258,6 +258,7 @@ const DEVICE_FIELDS = (() => {
     offered: {
       label: "Available in",
       applies: maySetUp,
+      note: availabilityNote,
       ...opener((source) => offeredText(roomsOffering(source)), askForRooms),
     },
     linked: {

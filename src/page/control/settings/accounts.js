@@ -70,8 +70,10 @@
     const grants = new Map(idsOf(contentSources()).map((id) => [id, checkbox(account.content?.includes(id))]));
     const group = checkGroup("Can manage the images and videos of", ...[...grants].map(([id, box]) => labelled(sourceName(id), box)));
     const content = () => grants.size > 0 && { content: [...grants.keys()].filter((id) => grants.get(id).checked) };
-    openDialog(title, [...fields, labelled("Role", role), picker.root, grants.size > 0 ? nest(make("div"), group) : ""], "Save",
+    const warning = make("p", "form-warning");
+    const dialog = openDialog(title, [...fields, labelled("Role", role), picker.root, warning, grants.size > 0 ? nest(make("div"), group) : ""], "Save",
       () => picker.picked()?.length === 0 && !content().content?.length ? pageError("select at least one room") : save());
+    followForm(dialog, () => setText(warning, noSourceText(picker.picked())));
     return () => ({ role: role.value, rooms: picker.picked(), ...content() });
   }
 

@@ -21,7 +21,7 @@
     hint: () => [model.rooms.size > 0 ? "Group screens into rooms" : "No rooms yet", "Switch a whole room at once, or restrict a tablet to one room."],
     columns: ["Room", "Screens", "Sources", ""],
     items: () => inOrder(model.rooms),
-    tools: { "New room": editRoom, "Reorder rooms": () => askForOrder("Reorder rooms", "rooms", inOrder(model.rooms)) },
+    tools: { "New room": editRoom, "Offer sources": askToOfferSources, "Reorder rooms": () => askForOrder("Reorder rooms", "rooms", inOrder(model.rooms)) },
     cells: (name) => [make("b", "", nameText(name)), make("span"), make("span"), buttonRow(
       button("Edit", () => editRoom(name)),
       button("Reorder screens", () => askForOrder("Reorder screens in " + nameText(name), "screens", screensIn(name))),

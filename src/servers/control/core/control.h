@@ -239,8 +239,7 @@ json_int_t yk_control_presentation_of(const struct yk_control *control,
 /* Whether a piece is worth reading. Without it, the call gets its refusal. */
 bool yk_control_may_upload(struct yk_control *control, const struct yk_caller *caller,
                            const char *path);
-struct yk_preview_source yk_control_preview_source(const struct yk_control *control,
-                                                   const char *id);
+struct yk_preview_source yk_control_preview_source(struct yk_control *control, const char *id);
 /* The stored destination of a channel, with its secrets; borrowed. NULL: there is none, or the
  * configuration sets one. */
 json_t *yk_control_destination(const struct yk_control *control, enum yk_channel channel);

@@ -10,6 +10,7 @@
 #include "control/core/model/desks.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/notes.h"
+#include "control/core/model/offers.h"
 #include "control/core/model/record_types.h"
 #include "control/core/schedules/scheduler.h"
 #include "control/core/switching/answers.h"
@@ -170,6 +171,7 @@ static void load(struct yk_control *control, const json_t *result)
     yk_records_shift(control, records, 0); /* the clock may be behind after a boot */
     yk_records_hold(control, records);
     apply(control, records);
+    yk_offers_loaded(control);
     yk_hosts_loaded(control);
     yk_scheduler_loaded(control);
     yk_key_rotation_loaded(control);

@@ -56,7 +56,7 @@ static void check_installed(struct yk_preview_client *client, yk_time now)
 
 void yk_preview_client_review(struct yk_preview_client *client)
 {
-    const struct yk_control *core = client->surfaces->core;
+    struct yk_control *core = client->surfaces->core;
 
     if (client->revision == yk_control_revision(core)) {
         return;

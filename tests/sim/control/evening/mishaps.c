@@ -163,6 +163,9 @@ static void advance_dead(int place)
         if (mishaps.dead.stage == TO_REPLACE) {
             replace(place);
         } else {
+            if (!is_in(SCREENS, place)) {
+                MUST("root PUT /sources/%s {'everywhere':true}", id_of(place));
+            }
             venue_save_rooms();
             timetable_save_presets();
         }

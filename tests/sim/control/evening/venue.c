@@ -45,6 +45,7 @@ void venue_open(uint64_t seed)
         venue_unpack(place);
         venue.places[place].installed_at = 0;
     }
+    bar_offer_sources();
     bar_pass(YK_SECOND); /* the server must not hear the rig's own nodes */
 }
 

@@ -1,4 +1,4 @@
-/* A computer or a desktop is offered only where an admin has put it
+/* A source is offered only where an admin has put it, and a computer or a desktop only as such
  * (docs/reference/switching.md#sources-without-a-room). */
 #include "control/core/model/laptop_link.h"
 #include "unit/schedule_trace.h"
@@ -45,6 +45,151 @@ static void report_encoder(enum yk_laptop_report_kind kind)
         (struct yk_control_input){.kind = YK_CONTROL_LAPTOP_REPORT, .as.laptop_report = &report});
 }
 
+static void forget_pc(void)
+{
+    trace_switch_off("pc");
+    CALL("root PUT /sources/pc {'number':null}", "ok");
+}
+
+/* Restarts control on the records that 0.10.0 would have written. */
+static void store_as_0_10_0(const char *source, bool has_choice)
+{
+    json_t *records = nullptr, *settings = nullptr;
+
+    SETTLE();
+    bar_control(false);
+    records = json_object_get(bar.disk, "records");
+    settings = json_object_get(json_object_get(records, "settings"), source);
+    ck_assert(json_object_del(json_object_get(json_object_get(records, "devices"), source),
+                              "opt_in") == 0);
+    json_object_del(settings, "for_computer");
+    if (!has_choice) {
+        json_object_del(settings, "everywhere");
+    }
+    bar_control(true);
+    SETTLE();
+}
+
+static void end_computer(enum way way)
+{
+    if (way == INPUT_PORT) {
+        trace_switch_off("pc-input");
+        CALL("root PUT /screens/pc-input {'number':null}", "ok");
+    } else if (way == LINKED_PORT) {
+        CALL("root PUT /screens/seat {'belongs':null}", "ok");
+    } else {
+        describe_pc(false, YK_NO_FAULTS);
+    }
+}
+
+START_TEST(a_room_gets_a_new_source_only_from_an_admin)
+{
+    for (int is_listed_first = 0; is_listed_first <= 1; is_listed_first++) {
+        trace_open();
+        forget_pc();
+        if (is_listed_first) {
+            CALL("root PUT /devices {'devices':[{'id':'pc','role':'source'}]}", "ok");
+            WITHHELD();
+        }
+        bar_power("pc", true);
+        SETTLE();
+        WITHHELD();
+        trace_restart();
+        CALL(SWITCH("anna", "tv-1", "pc"), "404 unknown");
+        CALL("anna GET /sources/pc/preview", "404 unknown");
+        CALL(SWITCH("marc", "tv-1", "pc"), "tv-1>pc saved");
+        CALL("root PUT /sources/pc {'everywhere':true}", "ok");
+        CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc saved");
+    }
+}
+END_TEST
+
+START_TEST(a_stored_source_stays_offered_and_so_does_its_successor)
+{
+    trace_open();
+    store_as_0_10_0("sat", false);
+    forget_pc();
+    bar_power("pc", true);
+    CALL("root PUT /sources/sat {'note':'saved again'}", "ok");
+    SETTLE();
+    trace_restart();
+    WITHHELD();
+    trace_switch_off("sat");
+    CALL("root PUT /sources/pc {'replaces':'sat'}", "ok");
+    STATE("anna", "sources", "id", "keys news pc");
+}
+END_TEST
+
+START_TEST(a_stored_computer_stays_offered)
+{
+    for (enum way way = 0; way < WAYS; way++) {
+        trace_open();
+        make_computer(way);
+        store_as_0_10_0("pc", true);
+        OFFERED();
+        trace_restart();
+        OFFERED();
+    }
+}
+END_TEST
+
+START_TEST(all_rooms_lapses_until_an_admin_chooses_it_again)
+{
+    enum origin { CHOSEN, STORED_CHOICE, STORED_DEFAULT, ORIGINS };
+
+    for (enum origin origin = 0; origin < ORIGINS; origin++) {
+        for (enum way way = 0; way < WAYS; way++) {
+            trace_open();
+            CALL("root PUT /sources/pc {'everywhere':true}", "ok");
+            if (origin != CHOSEN) {
+                store_as_0_10_0("pc", origin == STORED_CHOICE);
+            }
+            OFFERED();
+            make_computer(way);
+            WITHHELD();
+            trace_restart();
+            WITHHELD();
+            end_computer(way);
+            WITHHELD();
+            trace_restart();
+            WITHHELD();
+            CALL("root PUT /sources/pc {'everywhere':true}", "ok");
+            OFFERED();
+        }
+    }
+}
+END_TEST
+
+START_TEST(all_rooms_lapses_when_a_computer_replaces_the_source)
+{
+    for (int is_stored = 0; is_stored <= 1; is_stored++) {
+        for (enum way way = 0; way < WAYS; way++) {
+            trace_open();
+            if (is_stored) {
+                store_as_0_10_0("sat", false);
+            }
+            make_computer(way);
+            CALL("root PUT /sources/pc {'everywhere':true}", "ok");
+            trace_switch_off("sat");
+            CALL("root PUT /sources/pc {'replaces':'sat'}", "ok");
+            STATE("anna", "sources", "id", "keys news");
+        }
+    }
+}
+END_TEST
+
+START_TEST(a_choice_for_a_desktop_does_not_cover_the_next_one)
+{
+    trace_open();
+    make_computer(DESKTOP);
+    CALL("root PUT /sources/pc {'everywhere':true}", "ok");
+    end_computer(DESKTOP);
+    OFFERED();
+    make_computer(DESKTOP);
+    WITHHELD();
+}
+END_TEST
+
 START_TEST(a_room_gets_a_computer_only_from_an_admin)
 {
     for (enum way way = 0; way < WAYS; way++) {
@@ -90,8 +235,9 @@ END_TEST
 START_TEST(the_port_may_come_before_its_source)
 {
     trace_open();
-    trace_switch_off("pc");
-    CALL("root PUT /sources/pc {'number':null}", "ok");
+    forget_pc();
+    CALL("root PUT /devices {'devices':[{'id':'pc','role':'source'}]}", "ok");
+    CALL("root PUT /sources/pc {'everywhere':true}", "ok");
     make_computer(INPUT_PORT);
     bar_power("pc", true);
     SETTLE();
@@ -163,7 +309,7 @@ START_TEST(a_laptop_source_stays_open_until_it_becomes_a_desktop)
     bar_power("pc", true);
     describe_pc(true, YK_NO_FAULTS);
     WITHHELD();
-    describe_pc(false, YK_NO_FAULTS);
+    describe_pc(true, YK_FAULTS(YK_FAULT_NO_PRESENTER));
     OFFERED();
 }
 END_TEST
@@ -172,9 +318,6 @@ START_TEST(other_links_make_no_computer)
 {
     trace_open();
     CALL("root PUT /sources/keys {'belongs':'pc'}", "ok");
-    OFFERED();
-    make_computer(LINKED_PORT);
-    CALL("root PUT /screens/seat {'belongs':null}", "ok");
     OFFERED();
     trace_switch_off("seat");
     bar_node("seat")->id = "keys-input";
@@ -207,6 +350,12 @@ START_TEST(a_successor_is_offered_as_the_computer_was)
         trace_switch_off("pc");
         CALL("root PUT /sources/news {'replaces':'pc'}", "ok");
         STATE("anna", "sources", "id", is_everywhere ? "keys news sat" : "keys sat");
+        trace_restart();
+        trace_switch_off("pc-input");
+        bar_node("pc-input")->id = "news-input"; /* the successor's port comes later */
+        bar_power("news-input", true);
+        SETTLE();
+        STATE("anna", "sources", "id", is_everywhere ? "keys news sat" : "keys sat");
     }
 }
 END_TEST
@@ -214,6 +363,12 @@ END_TEST
 int main(void)
 {
     const TTest *tests[] = {
+        a_room_gets_a_new_source_only_from_an_admin,
+        a_stored_source_stays_offered_and_so_does_its_successor,
+        a_stored_computer_stays_offered,
+        all_rooms_lapses_until_an_admin_chooses_it_again,
+        all_rooms_lapses_when_a_computer_replaces_the_source,
+        a_choice_for_a_desktop_does_not_cover_the_next_one,
         a_room_gets_a_computer_only_from_an_admin,
         a_computer_that_is_off_stays_one_after_a_restart,
         the_port_may_come_before_its_source,

@@ -23,6 +23,7 @@ static void open_site(const char *const ids[BAR_NODES])
         bar_power(ids[i], true);
     }
     SETTLE();
+    bar_offer_sources();
     bar_control(true);
     bar_pass(5 * YK_SECOND);
     CALL("root PUT /rooms/A {'screens':['a'],'sources':['a-usb']}", "ok");

@@ -168,6 +168,18 @@ START_TEST(a_computer_needs_an_admin_even_before_the_site_has_a_desk)
 }
 END_TEST
 
+START_TEST(a_linked_computer_has_no_preview_by_default)
+{
+    open_site();
+    CALL("root PUT /screens/seat {'belongs':'pc'}", "ok");
+    bar_pass(YK_SECOND);
+    ck_assert_str_eq(yk_text_of(published_status("pc"), "reason"), "private");
+    REASON("pc", "private");
+    CALL("root PUT /sources/pc {'preview':true}", "ok");
+    REASON("pc", "pending");
+}
+END_TEST
+
 START_TEST(a_replacement_inherits_off_but_not_on)
 {
     open_site();
@@ -236,6 +248,7 @@ int main(void)
                                   another_network_needs_a_routed_stream,
                                   a_desktop_or_an_old_agent_needs_an_admin,
                                   a_computer_needs_an_admin_even_before_the_site_has_a_desk,
+                                  a_linked_computer_has_no_preview_by_default,
                                   a_replacement_inherits_off_but_not_on,
                                   rooms_apply_and_polling_is_no_use_of_a_session,
                                   a_problem_is_published_once_and_ends_with_its_series,

@@ -148,6 +148,7 @@ static void open_nodes(uint64_t seed)
         bar_power(bar.nodes[i].id, true);
     }
     bar_add_tuner("s1");
+    bar_offer_sources();
     trace_restart();
 }
 

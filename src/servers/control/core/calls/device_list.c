@@ -168,8 +168,8 @@ static bool find_or_create(struct import *import, const char *id, enum yk_role r
     }
     if (device == NULL) {
         yk_call_put(import->call, "devices", id,
-                    json_pack("{s:s, s:s}", "role", yk_role_name(role), "kind",
-                              yk_kind_name(YK_KIND_HDMI)));
+                    json_pack("{s:s, s:s, s:b}", "role", yk_role_name(role), "kind",
+                              yk_kind_name(YK_KIND_HDMI), "opt_in", true));
         json_object_set(import->changed, id, json_true());
     }
     return true;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "control/core/model/box_nodes.h"
+#include "control/core/model/offers.h"
 #include "control/core/model/preset_part.h"
 #include "control/core/model/preset_walk.h"
 #include "control/core/switching/tuning.h"

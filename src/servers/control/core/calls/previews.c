@@ -65,13 +65,12 @@ static bool is_in_reach(const struct yk_peer *source)
 }
 
 /* What a live source announces decides. An agent without `can` predates the trait `private`. */
-static enum barrier barrier_of_live(const struct yk_control *control,
-                                    const struct yk_device *source)
+static enum barrier barrier_of_live(struct yk_control *control, const struct yk_device *source)
 {
     const struct yk_peer *peer = peer_of(control, source);
     bool is_enabled = yk_flag_of(source->settings, "preview");
 
-    if ((peer->traits.is_private || yk_has_input_port(control, source)) && !is_enabled) {
+    if ((peer->traits.is_private || yk_is_computer(control, source)) && !is_enabled) {
         return PRIVATE;
     }
     if (yk_device_verdict(control, source).fault != YK_FAULT_NONE) {
@@ -92,7 +91,7 @@ static enum barrier barrier_of_live(const struct yk_control *control,
     return peer->traits.can == 0 && !is_enabled ? OLD_AGENT : NO_BARRIER;
 }
 
-static enum barrier barrier_of(const struct yk_control *control, const struct yk_device *source)
+static enum barrier barrier_of(struct yk_control *control, const struct yk_device *source)
 {
     if (source->role != YK_ROLE_PRODUCER || source->kind != YK_KIND_HDMI) {
         return NOT_VIDEO;
@@ -106,7 +105,7 @@ static enum barrier barrier_of(const struct yk_control *control, const struct yk
     return yk_device_is_live(control, source) ? barrier_of_live(control, source) : OFFLINE;
 }
 
-struct yk_preview_source yk_control_preview_source(const struct yk_control *control, const char *id)
+struct yk_preview_source yk_control_preview_source(struct yk_control *control, const char *id)
 {
     const struct yk_device *source = yk_device_find(control, id);
     const struct yk_peer *peer;
@@ -125,7 +124,7 @@ struct yk_preview_source yk_control_preview_source(const struct yk_control *cont
 }
 
 /* The code is NULL if nothing is known to be wrong. */
-static struct reason reason_of(const struct yk_control *control, const struct yk_device *source)
+static struct reason reason_of(struct yk_control *control, const struct yk_device *source)
 {
     const json_t *problem = yk_record(control, PROBLEMS, yk_device_id(source));
     uint32_t series = yk_control_preview_source(control, yk_device_id(source)).series;
@@ -138,7 +137,7 @@ static struct reason reason_of(const struct yk_control *control, const struct yk
                : barriers[barrier_of(control, source)];
 }
 
-json_t *yk_preview_status(const struct yk_control *control, const struct yk_device *source)
+json_t *yk_preview_status(struct yk_control *control, const struct yk_device *source)
 {
     uint32_t series = yk_control_preview_source(control, yk_device_id(source)).series;
     struct reason reason = reason_of(control, source);

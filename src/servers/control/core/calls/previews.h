@@ -8,7 +8,7 @@
  * the source's `id`, and the `reason` and `text` to send while there is none. */
 void yk_get_preview(struct yk_call *call);
 /* Returns the new `preview_status` of a source. */
-json_t *yk_preview_status(const struct yk_control *control, const struct yk_device *source);
+json_t *yk_preview_status(struct yk_control *control, const struct yk_device *source);
 
 /* The inputs YK_CONTROL_PREVIEWS and YK_CONTROL_PREVIEW_PROBLEM. */
 void yk_previews_set_service(struct yk_control *control, struct yk_preview_service service);

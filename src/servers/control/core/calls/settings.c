@@ -5,6 +5,7 @@
 #include "control/core/calls/handlers.h"
 #include "control/core/calls/tv_channels.h"
 #include "control/core/model/desks.h"
+#include "control/core/model/offers.h"
 #include "control/core/schedules/lost_screens.h"
 #include "control/core/switching/colours.h"
 #include "control/core/switching/name_sync.h"
@@ -197,6 +198,9 @@ static bool set_link(struct yk_call *call, const struct yk_device *device, const
             : NULL;
     json_t *id = yk_text_value(yk_device_id(other));
 
+    if (other != NULL || !follows) { /* a port's link ends */
+        yk_keep_computer_withheld(call, device);
+    }
     set(call, device, member, id);
     if (other == NULL) {
         return word == NULL;
@@ -229,6 +233,18 @@ static bool set_name(struct yk_call *call, const struct yk_device *device, const
     return true;
 }
 
+static void set_everywhere(struct yk_call *call, const struct yk_device *source, bool is_chosen)
+{
+    json_t *settings = yk_call_edit(call, "settings", yk_device_id(source));
+
+    if (is_chosen) {
+        yk_hand_over_rooms(call, source, NULL); /* it leaves its rooms */
+        yk_offer_everywhere(call->control, source, settings);
+    } else {
+        yk_offer_withdraw(settings);
+    }
+}
+
 static bool set_member(struct yk_call *call, const struct yk_device *device, const char *member,
                        json_t *value)
 {
@@ -238,11 +254,7 @@ static bool set_member(struct yk_call *call, const struct yk_device *device, con
         return set_number(call, device, value);
     }
     if (yk_text_is(member, "everywhere")) {
-        if (json_is_true(value)) {
-            yk_hand_over_rooms(call, device, NULL); /* it leaves its rooms */
-        }
-        set(call, device, "was_in_room", json_is_true(value) ? NULL : json_true());
-        set(call, device, member, json_is_true(value) ? json_true() : NULL);
+        set_everywhere(call, device, json_is_true(value));
         return true;
     }
     if (yk_text_is(member, "follows") || yk_text_is(member, "belongs")) {

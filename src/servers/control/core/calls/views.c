@@ -16,6 +16,7 @@
 #include "control/core/model/hosts.h"
 #include "control/core/model/networks.h"
 #include "control/core/model/notes.h"
+#include "control/core/model/offers.h"
 #include "control/core/model/record_types.h"
 #include "control/core/model/recovery.h"
 #include "control/core/model/spares.h"
@@ -248,7 +249,7 @@ static json_t *view_traits(const struct yk_rights *rights, const struct yk_devic
 
 static void add_source(json_t *view, const struct yk_rights *rights, const struct yk_device *device)
 {
-    const struct yk_control *control = rights->control;
+    struct yk_control *control = rights->control;
     const json_t *settings = device->settings;
     const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
     char url[YK_MEDIA_TEXT_MAX];
@@ -263,7 +264,7 @@ static void add_source(json_t *view, const struct yk_rights *rights, const struc
     if (yk_manages_content(rights, yk_device_id(device))) {
         json_object_set(view, "content", json_true());
     }
-    json_object_set(view, "everywhere", json_boolean(yk_is_everywhere(rights->control, device)));
+    json_object_set(view, "everywhere", json_boolean(yk_is_everywhere(control, device)));
     json_object_update_new(view,
                            json_pack("{s:O?, s:O?}", "colour", json_object_get(settings, "colour"),
                                      "arrival", json_object_get(settings, "arrival")));

@@ -49,9 +49,10 @@ static bool is_port(const struct yk_device *device)
     return device != NULL && device->kind == YK_KIND_USB && device->role == YK_ROLE_CONSUMER;
 }
 
-bool yk_has_input_port(const struct yk_control *control, const struct yk_device *source)
+bool yk_is_computer(struct yk_control *control, const struct yk_device *source)
 {
-    return is_port(yk_device_find(control, yk_input_id(&source->entry.id).text));
+    return is_port(yk_device_find(control, yk_input_id(&source->entry.id).text)) ||
+           yk_desk_part(control, source, YK_USB_DEVICES) != NULL;
 }
 
 const struct yk_device *yk_port_computer(const struct yk_control *control,

@@ -18,10 +18,10 @@ const struct yk_device *yk_desk_link(const struct yk_control *control,
 /* The same, or else by the node's ID. */
 const struct yk_device *yk_desk_owner(const struct yk_control *control,
                                       const struct yk_device *node);
-/* True when a port has the ID of this source's input node. Unlike yk_desk_part, this holds before
- * the site has a desk. */
-bool yk_has_input_port(const struct yk_control *control, const struct yk_device *source);
-/* The source of such a port, or of a linked one; NULL for any other device. */
+/* True when a port is linked to this video source, or has the ID of its input node. Unlike
+ * yk_desk_part, the latter holds before the site has a desk. */
+bool yk_is_computer(struct yk_control *control, const struct yk_device *source);
+/* The source of such a port; NULL for any other device. */
 const struct yk_device *yk_port_computer(const struct yk_control *control,
                                          const struct yk_device *port);
 /* Publishes that source anew. */

@@ -296,6 +296,9 @@ json_t *yk_device_write(const struct yk_control *control, const struct yk_device
     if (device->is_input) {
         json_object_set(record, "input", json_true());
     }
+    if (device->role == YK_ROLE_PRODUCER && !device->is_open_by_default) {
+        json_object_set(record, "opt_in", json_true());
+    }
     if (device->private_input != YK_PRIVATE_NONE) {
         json_object_set(record, device->private_input == YK_PRIVATE_LAPTOP ? "laptop" : "desktop",
                         json_true());
@@ -359,6 +362,9 @@ void yk_device_read(struct yk_control *control, const char *id, const json_t *re
                                                                : YK_PRIVATE_NONE;
         yk_device_place_read(control, device, record);
     }
+    device->is_open_by_default =
+        yk_role_from_string(slice_of(record, "role")) == YK_ROLE_PRODUCER &&
+        !yk_flag_of(record, "opt_in");
     yk_setting_state_read(control, &device->setting_state, json_object_get(record, "settings"));
     if (!is_new && (yk_version_compare(&kept.version, &device->version) != 0 ||
                     device->last_counter != 0 || device->foreign.version.n != 0)) {
@@ -430,6 +436,7 @@ static void review_private_input(struct yk_control *control, struct yk_device *d
     enum yk_private_input input = private_input_of(control, device, peer);
 
     if (input != device->private_input) {
+        device->has_left_desktop = device->private_input == YK_PRIVATE_DESKTOP;
         device->private_input = input;
         yk_device_changed(control, device);
     }

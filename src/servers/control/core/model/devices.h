@@ -53,10 +53,13 @@ struct yk_device {
     yk_formats formats; /* that a screen decodes, or a source sends; 0: not known */
     bool is_input;      /* a USB source with the input driver */
     enum yk_private_input private_input;
+    bool has_left_desktop; /* since the last yk_offer_review */
     struct yk_place place;
     uint8_t host[4]; /* see hosts.h; zero: not known */
     struct yk_setting_state setting_state;
 
+    /* A source that 0.10.0 or an earlier release has recorded. Later records have `opt_in`. */
+    bool is_open_by_default;
     bool is_unplugged; /* its agent runs, but its appliance does not respond */
     /* Those that no switch cures, apart from an offline appliance; also while its driver retries. */
     yk_faults own_faults;

@@ -4,8 +4,8 @@
 
 #include "base/name.h"
 #include "base/pattern.h"
-#include "control/core/model/box_nodes.h"
 #include "control/core/model/desks.h"
+#include "control/core/model/offers.h"
 
 static const char *const rank_names[] = {NULL, "viewer", "staff", "operator", "admin"};
 
@@ -64,25 +64,6 @@ bool yk_is_pattern(const char *word)
 bool yk_has_room(const struct yk_rights *rights, const char *room)
 {
     return rights->rooms == NULL || yk_list_has(rights->rooms, room);
-}
-
-static bool is_computer_or_desktop(struct yk_control *control, const struct yk_device *source)
-{
-    if (source->role != YK_ROLE_PRODUCER || source->kind != YK_KIND_HDMI ||
-        source->private_input == YK_PRIVATE_LAPTOP ||
-        yk_box_node_is(control, yk_device_id(source), "laptop")) {
-        return false;
-    }
-    return source->private_input == YK_PRIVATE_DESKTOP || yk_has_input_port(control, source) ||
-           yk_desk_part(control, source, YK_USB_DEVICES) != NULL;
-}
-
-bool yk_is_everywhere(struct yk_control *control, const struct yk_device *source)
-{
-    if (yk_flag_of(source->settings, "was_in_room")) {
-        return false;
-    }
-    return yk_flag_of(source->settings, "everywhere") || !is_computer_or_desktop(control, source);
 }
 
 bool yk_room_offers(struct yk_control *control, const char *room, const struct yk_device *source)

@@ -40,9 +40,6 @@ bool yk_sees_device(const struct yk_rights *rights, const struct yk_device *devi
 /* Returns a new list with those of the IDs that the account sees. */
 json_t *yk_visible_devices(const struct yk_rights *rights, const json_t *ids);
 bool yk_sees_all(const struct yk_rights *rights, const json_t *ids);
-/* True when all rooms offer the source. That ends when it first gets a room. For a computer or a
- * desktop, it begins only when an admin sets `everywhere`. */
-bool yk_is_everywhere(struct yk_control *control, const struct yk_device *source);
 /* True when an account that has only this room can use the source. */
 bool yk_room_offers(struct yk_control *control, const char *room, const struct yk_device *source);
 /* True when the source, NULL for none, is offered to this screen. */

@@ -4,6 +4,7 @@
 
 #include "base/natural.h"
 #include "control/core/model/box_nodes.h"
+#include "control/core/model/offers.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/schedules/schedule.h"
 #include "control/core/schedules/scheduler_state.h"

@@ -2,6 +2,7 @@
 
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/desks.h"
+#include "control/core/model/offers.h"
 #include "control/core/model/spares.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/switching/box_heirs.h"
@@ -172,18 +173,27 @@ static void hand_over_place(struct yk_call *call, const struct yk_device *gone,
     hand_over_walls(call, id, yk_device_id(successor));
 }
 
-/* A computer that loses its port, or whose successor has none yet, still shows the same desktop. */
-static void keep_from_rooms(struct yk_call *call, const struct yk_device *gone,
+void yk_keep_computer_withheld(struct yk_call *call, const struct yk_device *port)
+{
+    const struct yk_device *computer = yk_port_computer(call->control, port);
+
+    if (computer != NULL && !yk_is_everywhere(call->control, computer)) {
+        yk_offer_withdraw(yk_call_edit(call, "settings", yk_device_id(computer)));
+    }
+}
+
+/* A computer's successor may have no port yet, and a successor that is a computer loses its link.
+ * Both still show a desktop. */
+static void hand_over_offer(struct yk_call *call, const struct yk_device *gone,
                             const struct yk_device *successor)
 {
-    const struct yk_device *source = gone, *heir = successor;
+    json_t *settings = yk_call_edit(call, "settings", yk_device_id(successor));
 
-    if (gone->role == YK_ROLE_CONSUMER) {
-        source = heir = yk_port_computer(call->control, gone);
-    }
-    if (heir != NULL && !yk_is_everywhere(call->control, source)) {
-        json_object_set(yk_call_edit(call, "settings", yk_device_id(heir)), "was_in_room",
-                        json_true());
+    if (!yk_is_everywhere(call->control, gone) ||
+        (yk_is_computer(call->control, successor) && !yk_flag_of(gone->settings, "for_computer"))) {
+        yk_offer_withdraw(settings);
+    } else if (!yk_flag_of(settings, "everywhere")) { /* it had all rooms by default */
+        yk_offer_everywhere(call->control, gone, settings);
     }
 }
 
@@ -310,7 +320,11 @@ bool yk_hand_over(struct yk_call *call, const struct yk_device *gone,
         hand_over_place(call, gone, successor);
     }
     yk_hand_over_to_boxes(call, id, next);
-    keep_from_rooms(call, gone, successor);
+    yk_keep_computer_withheld(call, gone);
+    yk_keep_computer_withheld(call, successor);
+    if (gone->role == YK_ROLE_PRODUCER && successor != NULL) {
+        hand_over_offer(call, gone, successor);
+    }
     if ((gone->is_unplugged || gone->traits.device[0] != 0) &&
         !yk_box_node_is_deleted(call->control, id)) {
         yk_call_put(call, "replaced", id, json_pack("{s:s}", "device", gone->traits.device));

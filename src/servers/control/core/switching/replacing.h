@@ -9,6 +9,9 @@ bool yk_check_offline(struct yk_call *call, const struct yk_device *device);
  * `successor` gets the place of `gone` instead of its own; NULL: nobody does. False: refused. */
 bool yk_hand_over(struct yk_call *call, const struct yk_device *gone,
                   const struct yk_device *successor);
+/* To be called when a port, or any other device or NULL, goes or loses its link. Its computer still
+ * shows the same desktop, so it does not return to all rooms. */
+void yk_keep_computer_withheld(struct yk_call *call, const struct yk_device *port);
 /* Only puts `successor`, an ID or NULL, in the place of `gone` in all rooms. */
 void yk_hand_over_rooms(struct yk_call *call, const struct yk_device *gone, const char *successor);
 /* Switches the call's `lines`, once its changes count. */
