@@ -252,6 +252,35 @@ def test_rooms_numbers_and_new_names_go_to_control(lab: Lab) -> None:
     equal(control.devices()["bar-3"]["room"], "Patio", "--room")
 
 
+def test_adding_a_source_without_a_room_says_who_cannot_use_it(lab: Lab) -> None:
+    server, rack = small_bar(lab)
+    control = server.start_control()
+
+    def notes(result: agent.Result) -> list[str]:
+        return [line for line in result.out.splitlines() if line.startswith("note: ")]
+
+    def add(node_id: str, channel: int, *words: str) -> list[str]:
+        return notes(
+            server.succeed("add", "appliance", node_id, "--host", rack.encoder(channel=channel).address, *words)
+        )
+
+    equal(notes(server.add_sheet(SMALL)), [], "without a limited account")
+    control.call("PUT", "/accounts/tablet", {"role": "staff", "rooms": ["Bar"]})
+    note = "note: accounts limited to rooms cannot use {} until you offer it in the Devices tab"
+    equal(add("film", 3), [note.format("film")], "without a room")
+    equal(add("quiz", 4, "--room", "Bar"), [], "with a room")
+    equal(notes(server.succeed("add", "appliance", "tv", "--host", rack.decoder().address)), [], "a screen")
+    sheet = f"id,host\nmusic,{rack.encoder(channel=5).address}\n"
+    equal(notes(server.add_sheet(sheet)), [note.format("a new transmitter")], "an import")
+    equal(notes(server.add_sheet(sheet)), [], "the same import again")
+    control.process.end()
+    equal(
+        add("radio", 6),
+        ["note: if the site has accounts limited to rooms, offer radio to them in the Devices tab"],
+        "without a server on this host",
+    )
+
+
 def test_a_dry_run_shows_rooms_numbers_and_the_screens_to_retune(lab: Lab) -> None:
     server, rack = small_bar(lab)
     server.start_control()

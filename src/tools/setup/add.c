@@ -446,6 +446,27 @@ static bool report(const struct adding *adding, const struct new_node *node)
                            adding->pairing.producer.size > 0) == YK_EXIT_OK;
 }
 
+/* A box runs this command with --json, and must not wait for the server that is waiting for it. */
+static void explain_missing_room(const struct adding *adding)
+{
+    const struct yk_draft *draft = &adding->node.draft;
+    bool is_computer = draft->kind == YK_ADD_COMPUTER;
+    bool is_source =
+        adding->node.config.site.role == YK_ROLE_PRODUCER && draft->kind != YK_ADD_DESK;
+    const char *id = is_computer ? draft->video_id.text : draft->id;
+    struct yk_placements placements;
+
+    if (!(is_computer || is_source) || draft->room[0] != '\0' || adding->options->json ||
+        yk_plan_begins_site(&adding->plan)) {
+        return;
+    }
+    yk_placements_open(&placements);
+    if (!yk_placements_offer(&placements, id)) {
+        yk_placements_explain_unoffered(&placements, id);
+    }
+    yk_placements_free(&placements);
+}
+
 static int finish(struct adding *adding)
 {
     bool works = !has_video(adding) || report(adding, &adding->video);
@@ -454,6 +475,7 @@ static int finish(struct adding *adding)
     yk_show_link(&adding->node.draft, &adding->context->access.network, adding->options->json);
     adopt_routes(adding);
     yk_source_suggest_auto(&adding->node.draft);
+    explain_missing_room(adding);
     if (adding->options->no_service) {
         if (has_video(adding)) {
             print_next_without_service(&adding->video.draft);

@@ -352,6 +352,20 @@ static void report_placements(const struct yk_import *import,
     }
 }
 
+static void explain_missing_rooms(const struct yk_import *import,
+                                  const struct yk_placements *placements)
+{
+    for (size_t i = 0; i < import->roster.count; i++) {
+        const struct yk_import_item *item = &import->items[i];
+
+        if (item->role == YK_ROLE_PRODUCER && item->place == YK_IMPORT_NEW &&
+            item->row->room[0] == '\0' && !yk_placements_offer(placements, item->row->id.text)) {
+            yk_placements_explain_unoffered(placements, "a new transmitter");
+            return;
+        }
+    }
+}
+
 static void print_next(const struct yk_import *import)
 {
     bool is_folder_named = false;
@@ -392,6 +406,9 @@ static int run_import(struct yk_import *import, struct yk_placements *placements
         }
     }
     report_placements(import, placements);
+    if (!yk_plan_begins_site(&import->plan)) {
+        explain_missing_rooms(import, placements);
+    }
     return YK_EXIT_OK;
 }
 
