@@ -146,13 +146,14 @@ def test_a_missing_film_is_named_and_sent_when_it_is_there(lab):
     encoder.wait_state("active")
 
 
-def test_another_producer_of_the_group_is_named_before_anything_is_sent(lab):
+def test_another_producer_of_the_group_is_named_and_delays_nothing(lab):
     need_encoder()
     first = case.encoder(lab, "first", media=MEDIA)
     second = case.encoder(lab, "second", media=MEDIA, driver=source("test"))
     second.wait_state("active")
+    second.process.wait_log("first announces the same media as this node")
     log = second.process.log()
-    case.true(-1 < log.find("first announces the same media as this node") < log.find("started yoke-encoder"), log)
+    case.true(-1 < log.find("started yoke-encoder") < log.find("first announces the same media as this node"), log)
     case.true(first.process.running(), "the first one runs")
 
 
