@@ -31,7 +31,7 @@ static void each_port(void *host, yk_driver_port_found *found, void *context)
 
 static struct yk_driver_credentials credentials(void *)
 {
-    return (struct yk_driver_credentials){&auth, ""};
+    return (struct yk_driver_credentials){.auth = &auth, .source = ""};
 }
 
 __attribute__((format(printf, 3, 4))) static void on_log(void *host, enum yk_log_level level,

@@ -170,7 +170,7 @@ static struct yk_auth source_auth;
 
 static struct yk_driver_credentials credentials(void *)
 {
-    return (struct yk_driver_credentials){&source_auth, ""};
+    return (struct yk_driver_credentials){.auth = &source_auth, .source = ""};
 }
 
 static void ignore_log(void *, enum yk_log_level, const char *, ...)
