@@ -46,9 +46,9 @@ bench-web: web ## benchmark: compare a still web page with a still desktop, and 
 	$(Q)BUILD=$(BUILD) bench/web
 
 .PHONY: bench-gateway
-bench-gateway: gateway encoder preview ## benchmark: measure browser screens [ONLY="change switch try one eight sixteen long" MINUTES=30]
+bench-gateway: gateway encoder preview ## benchmark: measure browser screens [ONLY="change switch try page one eight sixteen long" MINUTES=30 BASE_BUILD=folder]
 	$(Q)tools/deps gateway-test gateway-long try
-	$(Q)BUILD=$(BUILD) bench/gateway --rounds $(ROUNDS) $(addprefix --minutes ,$(MINUTES)) $(ONLY)
+	$(Q)BUILD=$(BUILD) bench/gateway --rounds $(ROUNDS) $(addprefix --minutes ,$(MINUTES)) $(addprefix --base ,$(BASE_BUILD)) $(ONLY)
 
 .PHONY: bench-present bench-present-cpu
 bench-present-cpu: screen encoder ## benchmark: compare a presentation's CPU time with encoding it again

@@ -37,7 +37,7 @@ screen-test: screen encoder gateway preview web deb ## test: test playback with 
 
 screen-basics: ## test: run single video tests without building packages first: TESTS=NAME
 	$(Q)tools/deps screen-basics
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(addprefix $(BUILD)/yoke-,player.so encoder web) $(TEST_PRELOADS) $(SOUND_CARD) $(OLD_PATTERN)
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(addprefix $(BUILD)/yoke-,player.so encoder gateway web) $(TEST_PRELOADS) $(SOUND_CARD) $(OLD_PATTERN)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run $(or $(TESTS),$(error name the tests, as in TESTS=media_capture; make screen-test runs all))
 
 check: ## test: run the unit, vector and network tests, and print the totals [FAIL_FAST=1]
@@ -135,7 +135,7 @@ relay-test: ## test: test relays between routed networks with mosquitto; TESTS=b
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/relay/run $(TESTS)
 
 gateway-test: ## test: test browser screens in Chromium, Firefox and WebKitGTK; TESTS=basics runs the quick ones
-	$(Q)tools/deps gateway-test $(if $(filter-out basics% limits%,$(or $(TESTS),all)),gateway-long)
+	$(Q)tools/deps gateway-test $(if $(filter-out basics% limits% links.a_ticket%,$(or $(TESTS),all)),gateway-long)
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-gateway $(BUILD)/old-gateway $(BUILD)/yoke-encoder
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/gateway/run $(TESTS)
 

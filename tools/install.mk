@@ -164,7 +164,9 @@ else
 	$(Q)tools/deps-compiler "$${CC:-$$(dpkg-architecture -q DEB_HOST_GNU_TYPE)-gcc}"
 	$(Q)rm -rf $(DEB) && mkdir -p $(DEB)/yoke-$(VERSION)
 	$(Q)$(SOURCE_FILES) | tar --null -T - -c | tar -x -C $(DEB)/yoke-$(VERSION)
-	$(Q)cd $(DEB)/yoke-$(VERSION) && MAKEFLAGS= COMMIT=$(COMMIT) dpkg-buildpackage -b -us -uc
+	$(Q)$(MAKE) -s $(SUBMAKE_FLAGS) $(NACL_JS)
+	$(Q)cp $(NACL_JS) $(DEB)/nacl-fast.js
+	$(Q)cd $(DEB)/yoke-$(VERSION) && MAKEFLAGS= COMMIT=$(COMMIT) NACL_JS=../nacl-fast.js dpkg-buildpackage -b -us -uc --build-profiles=pkg.yoke.own-tweetnacl
 	$(Q)lintian --fail-on error,warning --suppress-tags $(NO_MAIL) $(DEB)/yoke_$(VERSION)_*.changes || [ '$(WERROR)' != 1 ]
 	$(Q)mkdir $(DEB)/debug && find $(DEB) -maxdepth 1 -name '*-dbgsym_*' -exec mv -t $(DEB)/debug {} +
 	$(Q)ls $(DEB)/*.deb

@@ -101,7 +101,13 @@ $(BUILD)/box/setup_page.o: $(BOX_PAGE)
 # The gateway serves the page of a browser screen. It shares no code, because TVs have old browsers.
 VIEWER_PAGE := $(addprefix $(BUILD)/page/viewer/,index.html page.css page.js)
 
-$(BUILD)/page/viewer/page.js: $(addprefix src/page/viewer/,display.js playback.js sequence.js connection.js)
+# Of Debian's package node-tweetnacl. Installing that would add Debian's Node.js, so it is unpacked.
+DEBIAN_NACL_JS := usr/share/nodejs/tweetnacl/nacl-fast.js
+export NACL_JS ?= $(or $(wildcard /$(DEBIAN_NACL_JS)),build/tools/nacl-fast.js)
+build/tools/nacl-fast.js:
+	$(Q)[ '$(YOKE_INSTALL)' != 0 ] && tools/deps-unpack node-tweetnacl $(DEBIAN_NACL_JS) || tools/deps-check node-tweetnacl
+
+$(BUILD)/page/viewer/page.js: $(NACL_JS) $(addprefix src/page/viewer/,display.js playback.js sequence.js ticket.js connection.js)
 $(BUILD)/page/viewer/page.css: src/page/viewer/viewer.css
 $(BUILD)/page/viewer/index.html: src/page/viewer/index.html
 $(BUILD)/gateway/routes.o: ALL_CPPFLAGS += -DYK_PAGE_FOLDER='"$(BUILD)/page/viewer/"'

@@ -21,7 +21,7 @@ def take_link(lab, admin, box):
     equal(scan_codes(lab, admin), [link], "what a camera reads")
     admin.press("Copy link")
     equal(admin.run("return getSelection().toString()"), link, "what is copied")
-    code = link.removeprefix(f"http://{box.host.address}:9750/")
+    code = link.removeprefix(f"http://{box.host.address}:9750/#")
     true(hashlib.sha256(code.encode()).hexdigest() in node_files(box), "the box has this link")
     admin.press(SUBMIT)
     admin.wait("the page has forgotten the code", lambda: code not in admin.run("return document.body.textContent"))

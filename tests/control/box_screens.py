@@ -16,7 +16,7 @@ PATIO = {"type": "browser_screen", "name": "Patio"}
 def check_link(admin, answer):
     """Returns its code."""
     base = f"http://{admin.box.host.address}:9750/"
-    code = answer.pop("link").removeprefix(base)
+    code = answer.pop("link").removeprefix(f"{base}#")
     true(re.fullmatch("[0-9a-z]{16}", code), f"the code {code}")
     digest, view = hashlib.sha256(code.encode()).hexdigest(), admin.nodes()[answer["node"]]
     equal(admin.driver(answer["node"]), {"type": "igmp", "player": "browser", "link_sha256": digest}, "the driver")

@@ -9,7 +9,8 @@ import viewer
 from gateway import Gateway
 from lab import wait_for
 from patio import CLOSED, MUTED, Patio, is_audible, seal_of, wait_moving
-from reader import Reader, request
+from reader import Reader
+from ticket import stream_status
 
 
 def test_a_browser_plays_switches_and_closes(lab):
@@ -38,8 +39,8 @@ def test_links_and_the_port_end_with_their_screen(lab):
     reader, old = Reader(tablet, screen), screen.code
     screen.renew_link()
     reader.wait_end()
-    wait_for("the new link", lambda: request(tablet, screen, f"/{screen.code}").status == 200)
-    case.equal(request(tablet, screen, f"/{old}/stream").status, 404, "the old link")
+    wait_for("the new link", lambda: stream_status(tablet, screen.link) == 200)
+    case.equal(stream_status(tablet, screen.link, old), 404, "the old link")
     reader = Reader(tablet, screen)
     screen.stop()
     reader.wait_end()

@@ -11,6 +11,7 @@ from lab import wait_for
 from patio import CLOSED, HIDDEN, Patio, wait_moving
 from reader import REPORT, Reader, request
 from screen import make_picture
+from ticket import Ticket, stream_status
 
 
 def test_wrong_links_are_limited_and_never_logged(lab):
@@ -18,25 +19,30 @@ def test_wrong_links_are_limited_and_never_logged(lab):
     screen = patio.screen
     reader = Reader(guest, screen)
     wrong = [f"zzzzzzzzzzzzzz{number:02}" for number in range(25)]
+    case.equal(request(guest, screen, "/").status, 200, "the empty page")
     for path in (
-        "/",
         "/patio",
-        f"/{screen.code[:-1]}/stream",
-        f"/{screen.code}0/stream",
-        f"/{screen.code}/other",
+        f"/{Ticket(guest, screen.link).hex}/other",
         "/" + "z" * 2000,
         f"/{screen.config['driver']['link_sha256']}/stream",
-        *[f"/{wrong[0]}/stream"] * 30,
+        *(
+            f"/{Ticket(guest, screen.link, code).hex}/stream"
+            for code in (
+                "",
+                screen.code[:-1],
+                f"{screen.code}0",
+                screen.config["driver"]["link_sha256"],
+                *[wrong[0]] * 30,
+            )
+        ),
     ):
         response = request(guest, screen, path)
         case.equal((response.status, b"patio" in response.read().lower()), (404, False), path)
-    case.equal(
-        [request(guest, screen, f"/{code}/stream").status for code in wrong], [404] * 20 + [429] * 5, "wrong links"
-    )
-    case.equal(request(guest, screen, f"/{screen.code}").status, 429, "a right guess beyond the limit")
+    case.equal([stream_status(guest, screen.link, code) for code in wrong], [404] * 20 + [429] * 5, "wrong links")
+    case.equal(stream_status(guest, screen.link), 429, "a right guess beyond the limit")
     case.equal(reader.report(), 200, "a page that was already open at that address")
     case.equal(
-        request(tablet, screen, f"/{screen.code[:8].upper()}-{screen.code[8:]}/").status,
+        stream_status(tablet, screen.link, f"{screen.code[:8].upper()}-{screen.code[8:]}"),
         200,
         "a typed link from another address",
     )

@@ -155,6 +155,7 @@ class Patio:
         self.wait_playing(tablet, colour)
 
     def open(self, tablet):
+        tablet.open("about:blank")  # an open page would reload itself only after the command has returned
         tablet.open(self.screen.link)
         tablet.wait_state("connected")
         tablet.keys("Enter")

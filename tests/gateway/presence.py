@@ -6,7 +6,8 @@ import case
 import viewer
 from lab import wait_for
 from patio import CLOSED, HIDDEN, MUTED, STALLED, Patio, in_both_browsers, is_audible, video, wait_moving
-from reader import Reader, request
+from reader import Reader
+from ticket import Ticket
 
 
 @in_both_browsers
@@ -92,7 +93,7 @@ def test_only_a_visible_page_replaces_one_that_has_left(lab):
     patio, phone = Patio(lab), lab.host("phone")
 
     def resume(query):
-        return request(phone, patio.screen, f"/{patio.screen.code}/stream?page=other&{query}").status
+        return Ticket(phone, patio.screen.link).request(f"stream?page=other&{query}").status
 
     holder = Reader(phone, patio.screen)
     case.equal(resume("resume=visible"), 409, "before the first report")
@@ -112,7 +113,8 @@ def a_renewed_link_ends_the_picture(patio, tablet):
     tablet.wait_colour("black")
     case.true("new link" in tablet.text("#notice"), "the remedy")
     case.true("or its screen is offline" in tablet.text("#notice"), "the gateway cannot tell which")
-    tablet.open(tablet.run("return location.href") + "x")
+    tablet.run("window.isOld = true; location.hash += 'x'")
+    tablet.wait("another link loads the page again", lambda: tablet.run("return !window.isOld"))
     tablet.wait_state("unknown-link")
     case.equal(tablet.run("advance(); return element('hint').hidden"), True, "a wrong link offers no sound")
     tablet.keys("Enter")

@@ -3,13 +3,12 @@
 import contextlib
 import http.client
 import json
-import socket
 import struct
 import time
 
 import case
+import ticket
 from file_source import colour_name, ffmpeg
-from gateway import PORT
 from lab import DEADLINE_S
 
 REPORT = {
@@ -25,17 +24,13 @@ REPORT = {
 
 
 def request(host, screen, path, body=None):
-    connection = http.client.HTTPConnection(screen.host.address, PORT)
-    with host.entered():
-        connection.sock = socket.create_connection((connection.host, PORT), DEADLINE_S)
-    connection.request("GET" if body is None else "POST", path, body, {"Connection": "close"})
-    return connection.getresponse()
+    return ticket.request(host, screen.link, path, body)
 
 
 class Reader:
     def __init__(self, host, screen):
-        self.host, self.screen = host, screen
-        self.response = request(host, screen, f"/{screen.code}/stream?page=reader")
+        self.ticket = ticket.Ticket(host, screen.link)
+        self.response = self.ticket.request("stream?page=reader")
         case.equal(self.response.status, 200, "the status of the stream")
 
     def records(self):
@@ -45,7 +40,7 @@ class Reader:
             while header := self.response.read(12):
                 case.true(time.monotonic() < deadline, "the stream goes on without the awaited event")
                 kind, value, size = struct.unpack(">III", header)
-                yield chr(kind), value, self.response.read(size)
+                yield chr(kind), value, self.ticket.unseal(self.response.read(size))
 
     def colours(self, frames=5):
         """Of the first frames of the next sequence, which must decode without an error."""
@@ -69,7 +64,7 @@ class Reader:
             pass
 
     def post(self, body, page="reader"):
-        return request(self.host, self.screen, f"/{self.screen.code}/report?page={page}", body).status
+        return self.ticket.request(f"report?page={page}", body).status
 
     def report(self, page="reader", **members):
         return self.post(json.dumps(REPORT | members), page)

@@ -145,6 +145,7 @@ def a_press_before_the_sound_is_remembered(patio, tablet):
     case.true(is_audible(tablet), "sound after a press without a source")
 
     patio.set("mute=on")
+    tablet.open("about:blank")
     tablet.open(patio.screen.link)
     wait_moving(tablet, "red")
     tablet.keys("Enter")

@@ -60,6 +60,7 @@ class BrowserScreen(agent.Agent):
     def set_code(self, code):
         """Takes effect at the next start or reload."""
         self.code = code
-        self.link = f"http://{self.host.address}:{PORT}/{code}"
+        self.link = f"http://{self.host.address}:{PORT}/#{code}"
+        self.stored_link = self.link.replace("#", "")  # as 0.10.0 has shown it
         self.config["driver"]["link_sha256"] = hashlib.sha256(code.encode()).hexdigest()
         self.write_config()

@@ -1,13 +1,11 @@
 """The links of browser screens outlive their box. The boxes run the real gateway."""
 
-import http.client
-import urllib.parse
-
+import ticket
 from box_host import BoxHost
 from case import equal
 from continuing import Owner, destroy
 from gateway import Gateway
-from lab import DEADLINE_S, wait_for
+from lab import wait_for
 from replacement import Site, heir
 from restore import rotate_key
 from signage import Lg
@@ -24,16 +22,10 @@ def new_box(lab, name):
 
 def stream_status(tablet, link):
     """None: nothing answers."""
-    url = urllib.parse.urlsplit(link)
-    connection = http.client.HTTPConnection(url.netloc, timeout=DEADLINE_S)
     try:
-        with tablet.entered():
-            connection.request("GET", f"{url.path}/stream")
-        return connection.getresponse().status
+        return ticket.stream_status(tablet, link)
     except OSError:
         return None
-    finally:
-        connection.close()
 
 
 def expect_stream(tablet, link, status=200):

@@ -92,7 +92,7 @@ def test_a_browser_screen_runs_from_the_installed_packages(lab):
         wait_for("the service exits", lambda: service(box, "MainPID") == 0)
     equal(box.run(PORT), "", "the port after the removal")
     journal = box.run("journalctl")
-    equal([one for one in (link, renewed) if one.rpartition("/")[2] in journal], [], "links in the log")
+    equal([one for one in (link, renewed) if one.rpartition("#")[2] in journal], [], "links in the log")
     box.run("dpkg -P yoke-gateway")
     equal(box.run("find /etc /run -name 'yoke-gateway.sock*'"), "", "what is left after a purge")
     box.cut_power()

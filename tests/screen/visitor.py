@@ -4,6 +4,7 @@ import concurrent.futures
 import contextlib
 import json
 import pathlib
+import re
 import shlex
 import shutil
 import socket
@@ -18,23 +19,28 @@ import manual
 import peer
 import repair
 import servers
+import ticket
+import viewer
 from api import Client
 from box import Box
 from box_host import BoxSystemd
 from control import Control
 from encoding import need_encoder
 from file_source import ffmpeg, image
+from gateway import Gateway
 from lab import DEADLINE_S, Host, Lab, need_nftables, wait_for
 from media_capture import Camera
 from page_servers import Site, WebService, painted
 from presenter import Presenter, slide
 from screen import HEIGHT, WIDTH, Desktop, Screen, hide_devices, join, make_picture
+from wiretap import Wiretap
 
-SCREEN, STICK, STICK_BUSID = "lobby-1", "zigbee", "1-1"
+SCREEN, BROWSER, STICK, STICK_BUSID = "lobby-1", "patio", "zigbee", "1-1"
 SMALL = ("--size", f"{WIDTH}x{HEIGHT}", "--frame-rate", "10")
 # The page that adds each node.
 PAGES = {
     SCREEN: "docs/devices/screens.md",
+    BROWSER: "docs/devices/browser-screens.md",
     STICK: "docs/devices/usb.md",
     "player-1": "docs/devices/sources.md",
     "promo": "docs/devices/files-and-folders.md",
@@ -46,10 +52,11 @@ PAGES = {
     "laptop": "docs/devices/sources.md",
     "pc-1": "docs/devices/desk.md",
 }
-SOURCES = [node for node in PAGES if node not in (SCREEN, STICK)]
+SOURCES = [node for node in PAGES if node not in (SCREEN, BROWSER, STICK)]
 MEDIA_FOLDER = "/run/media"
 RED_YUYV = bytes([81, 90, 81, 240])
 USBIP_VERSION, LIST, IMPORT = 0x0111, 0x8005, 0x8003
+KEYFRAME = b"\0\0\0K"  # the type in a record's header
 READY = {"ready": True, "presenter": None}
 
 
@@ -137,9 +144,11 @@ class Venue:
         self.presenter: Presenter | None = None
         self.add_stick()  # the first command creates the site key
         token = self.hosts[STICK].yoke("invite").out.splitlines()[-1]
-        for_each(lambda node: self.hosts[node].yoke("join", typed=token), [SCREEN, *SOURCES])
+        for_each(lambda node: self.hosts[node].yoke("join", typed=token), [SCREEN, BROWSER, *SOURCES])
         self.control = Control(self.hosts["laptop"].host, psk_file="/etc/yoke/site.psk", http={}).start()
         self.add_screen_and_sources()
+        Gateway(self.hosts[BROWSER].host)
+        self.link = re.search(r"^link: (\S+)", self.hosts[BROWSER].yoke(*printed_command(BROWSER)).out, re.MULTILINE)[1]
 
     def add_stick(self) -> None:
         computer = self.hosts[STICK]
@@ -281,6 +290,22 @@ class Visitor:
         wait_for("the screen receives the request", send)
         return is_switched()
 
+    def listen_to_a_tablet(self) -> set[str]:
+        """Records all its traffic while it shows the camera, and repeats its requests. Returns what that gave."""
+        link, lab = self.venue.link, self.venue.lab
+        peer.wait_for_listeners(agent.REQUEST_S)
+        self.venue.hosts[BROWSER].yoke("pair", BROWSER, "camera-2", "--timeout", str(DEADLINE_S))
+        with viewer.Chromium(lab, lab.host("tablet")) as tablet:
+            wiretap = Wiretap(tablet.host)
+            tablet.open(link)
+            tablet.wait("the first records", lambda: KEYFRAME in wiretap.read())
+            tablet.wait_colour("red")
+            tablet.wait("a report", lambda: b'"position_ms"' in wiretap.read())
+            paths = [path.decode() for path in re.findall(rb"GET (/\S+/stream\S*)", wiretap.read())]
+            case.true(paths, "the recording has the request for the stream")
+            repeated = {path for path in paths if ticket.request(self.host, link, path).status == 200}
+            return wiretap.leaks(link) | repeated
+
     def try_everything(self) -> set[str]:
         """Returns what succeeded."""
         self.venue.present()
@@ -297,6 +322,7 @@ def test_a_site_is_private_until_its_sources_are_made_plain(lab: Lab) -> None:
     venue = Venue(lab)
     visitor = Visitor(venue)
     case.equal(visitor.try_everything(), set(), "what the visitor can do by default")
+    case.equal(visitor.listen_to_a_tablet(), set(), "what the visitor gets from a browser screen")
     venue.make_plain()
     case.equal(
         visitor.try_everything(),

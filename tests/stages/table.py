@@ -269,7 +269,7 @@ STAGES = [
         "make gateway-test TESTS='{tests}'",
         "gateway-test",
         GATEWAY,
-        default="basics limits.wrong_links",
+        default="basics limits.wrong_links links.a_ticket",
         **suite("tests/gateway"),
     ),
     Stage(
@@ -366,7 +366,7 @@ STAGES = [
         "gateway-test gateway-long",
         GATEWAY,
         long=True,
-        default="basics limits in_chromium",
+        default="basics limits links in_chromium",
         **suite("tests/gateway", has_pauses=False),
     ),
     Stage(

@@ -17,6 +17,7 @@ import zoneinfo
 
 import case
 import gateway
+import ticket
 from certificates import is_trusted, served_certificate
 from clock import Clock
 from compare import stable
@@ -30,7 +31,6 @@ from installation import Installation
 from lab import wait_for
 from pub import CERTIFICATES, RESCUE_CODE, ZONE, Pub, boxes_of, replace_box
 from readers import advance_to_recording, context_of, copy_files, pick, recorded_clock, without_problems
-from webclient import WebClient
 
 FILE_MEMBERS = ("name", "seconds", "first_day", "last_day", "days", "hours")
 LOG_LIMIT_KIB = 24 << 10
@@ -286,15 +286,14 @@ def browser_link(lab, release):
         copy_files(release / "pub/office" / folder, host.root / folder)
     host.env |= recorded_clock(lab, release / "pub").env
     host.start_agents(context["browser screen"])
-    link = urllib.parse.urlsplit(context["link"])
-    tablet = WebClient(host.host, link.port)
+    stored = urllib.parse.urlsplit(context["link"])
+    link = stored._replace(netloc=f"127.0.0.1:{stored.port}").geturl()
+    if not stored.fragment:
+        link = urllib.parse.urljoin(link, ticket.request(host.host, link, stored.path).getheader("Location"))
     return {
-        name: tablet.request("GET", path).status
-        for name, path in {
-            "page": link.path,
-            "stream": f"{link.path}/stream?page=1",
-            "another link": f"{link.path}0/stream?page=1",
-        }.items()
+        "page": ticket.request(host.host, link, urllib.parse.urlsplit(link).path).status,
+        "stream": ticket.stream_status(host.host, link),
+        "another link": ticket.stream_status(host.host, f"{link}0"),
     }
 
 

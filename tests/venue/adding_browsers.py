@@ -11,7 +11,7 @@ from lab import BUILD, command
 
 ADD = ("add", "screen", "patio", "--browser")
 RENEW = ("change", "patio", "--renew-link")
-LINK = r"http://[\d.]+:9750/([0-9a-z]{16})\b"
+LINK = r"http://[\d.]+:9750/#([0-9a-z]{16})\b"
 HASH = "ab" * 32
 
 
@@ -41,7 +41,7 @@ class Host(Installer):
     def check_link(self, text):
         """The first link in the text is the current one. Returns it."""
         link = re.search(LINK, text)
-        equal(link[0], f"http://{self.host.address}:9750/{link[1]}", "the link")
+        equal(link[0], f"http://{self.host.address}:9750/#{link[1]}", "the link")
         equal(
             self.config("patio")["driver"],
             {"type": "igmp", "player": "browser", "link_sha256": hashlib.sha256(link[1].encode()).hexdigest()},

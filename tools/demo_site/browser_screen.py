@@ -37,4 +37,4 @@ def start(lab: Lab, listener: socket.socket, screen_id: str, **options: object) 
     listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     threading.Thread(target=asyncio.run, args=[forward(listener, host)], daemon=True).start()
     address, port = listener.getsockname()
-    return f"http://{address}:{port}/{screen.code}"
+    return f"http://{address}:{port}/#{screen.code}"

@@ -151,7 +151,7 @@ struct yk_http_table {
     void (*query)(struct yk_http_request *request, void *owner,
                   void (*handle)(void *owner, const char *name, const char *value));
     /* Answers with a copy of `text`; NULL: with the stream. `header`, unless NULL, is the name and
-     * the value of one more. */
+     * the value of one more. Only an answer with status 301 may be cached. */
     void (*answer)(struct yk_http_request *request, unsigned status, const char *type,
                    const char *text, const char *const header[2]);
     /* The same with a copy of `size` bytes. */

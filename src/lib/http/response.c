@@ -78,6 +78,9 @@ void response_answer_bytes(struct yk_http_request *request, unsigned status, con
         MHD_del_response_header(connection->response, header[0], YK_HTTP_POLICY);
         MHD_add_response_header(connection->response, header[0], header[1]);
     }
+    if (connection->response != NULL && status == MHD_HTTP_MOVED_PERMANENTLY) {
+        MHD_del_response_header(connection->response, "Cache-Control", "no-store");
+    }
     free(request->body);
     request->body = NULL;
     request->size = 0;

@@ -1,5 +1,5 @@
-/* browser_link.h - the link of a browser screen: http://HOST:9750/CODE. Only the code's hash is
- * stored. */
+/* browser_link.h - the link of a browser screen: http://HOST:9750/#CODE. A browser does not send
+ * the fragment. Only the code's hash is stored. */
 #pragma once
 
 #include "base/refusal.h"

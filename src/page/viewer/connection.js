@@ -5,7 +5,7 @@
  * @typedef {"connecting" | "connected" | "unknown-link" | "replaced"} PageState
  */
 
-const RECORD_FORMAT = 1;
+const RECORD_FORMAT = 2;
 const HEADER_SIZE = 12;
 const SILENCE_MS = 4000; // the gateway sends a record twice a second
 const RETRY_MS = 1000;
@@ -35,9 +35,7 @@ let isReporting = false;
  * @returns {string}
  */
 function urlOf(route) {
-  const code = location.pathname.split("/")[1].replace(/%20/g, ""); // the web UI shows it in groups
-
-  return `/${code || "-"}/${route}?page=${pageId}`;
+  return `/${ticket}/${route}?page=${pageId}`;
 }
 
 /**
@@ -99,7 +97,10 @@ function dropPrivatePicture() {
 function handleRecord(record) {
   if (record.type === "D" && record.value !== RECORD_FORMAT) {
     location.reload();
-  } else if (record.type === "D") {
+    return;
+  }
+  record.bytes = unseal(record.bytes);
+  if (record.type === "D") {
     showDisplay(JSON.parse(new TextDecoder().decode(record.bytes)));
     dropPrivatePicture();
     report(); // timers would be throttled in a hidden tab
@@ -157,9 +158,11 @@ function claim() {
 /** @returns {Promise<number>} the HTTP status, once the stream has ended */
 async function readStream() {
   const abort = window.AbortController ? new AbortController() : null;
+  const options = abort ? { signal: abort.signal } : {};
 
   try {
-    const response = await withTimeout(fetch(urlOf("stream") + claim(), abort ? { signal: abort.signal } : {}));
+    await withTimeout(renewTicket(options));
+    const response = await withTimeout(fetch(urlOf("stream") + claim(), options));
 
     if (response.ok && response.body) {
       const reader = response.body.getReader();
@@ -225,6 +228,8 @@ if (Source && window.ReadableStream) {
   });
   document.addEventListener("visibilitychange", dropPrivatePicture);
   document.addEventListener("visibilitychange", report);
+  // A browser does not load the page again for a link that differs at most in its fragment.
+  window.addEventListener("popstate", () => location.reload());
   window.addEventListener("resize", fitLettering);
   video.addEventListener("seeked", advance);
   setInterval(advance, TURN_MS);

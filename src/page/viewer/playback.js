@@ -39,6 +39,14 @@ function joinBytes(parts) {
   return all;
 }
 
+/**
+ * @param {Uint8Array} bytes
+ * @returns {string}
+ */
+function toHex(bytes) {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+}
+
 /** A source buffer, which accepts one operation at a time, and its queue. */
 class Track {
   /**

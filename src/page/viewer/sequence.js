@@ -14,9 +14,8 @@ const Source = window.MediaSource || Reflect.get(window, "ManagedMediaSource");
  */
 function videoType(header) {
   const at = new TextDecoder("latin1").decode(header).indexOf("avcC") + "avcC".length + 1;
-  const digits = Array.from(header.subarray(at, at + 3), (byte) => byte.toString(16).padStart(2, "0"));
 
-  return `video/mp4; codecs="avc1.${digits.join("")}"`;
+  return `video/mp4; codecs="avc1.${toHex(header.subarray(at, at + 3))}"`;
 }
 
 /** @returns {{shown: number, dropped: number}} Old browsers count no frames, so time stands in. */

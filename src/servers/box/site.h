@@ -35,5 +35,5 @@ bool yk_box_site_set_interface(const char *name, struct yk_refusal *why);
 /* Makes `name` the site's interface, if site.json names one that this host does not have. Names
  * change with the PC, and when a card is added. */
 bool yk_box_site_repair_interface(const char *name, struct yk_refusal *why);
-/* Returns a new string: a browser screen's link without its code, as in "http://10.0.5.7:9750/". */
+/* Returns a new string: a browser screen's link without # and code, as in "http://10.0.5.7:9750/". */
 json_t *yk_box_site_link_base(void);

@@ -11,7 +11,7 @@
 #include "command/result.h"
 #include "setup/memory.h"
 
-#define URL_SIZE (sizeof "http://255.255.255.255:65535/" + YK_LINK_CODE_LENGTH)
+#define URL_SIZE (sizeof "http://255.255.255.255:65535/#" + YK_LINK_CODE_LENGTH)
 #define QUIET_ZONE 4 /* modules */
 /* Themes change only the first 16 colours. */
 #define WHITE_ON_BLACK "\033[38;5;231;48;5;16m"
@@ -43,7 +43,7 @@ static void print_qr_code(const char *text)
 
 static const char *format_url(char url[URL_SIZE], const char *host, const struct yk_link_code *code)
 {
-    snprintf(url, URL_SIZE, "http://%.15s:%d/%s", host, YK_GATEWAY_PORT, code->text);
+    snprintf(url, URL_SIZE, "http://%.15s:%d/#%s", host, YK_GATEWAY_PORT, code->text);
     return url;
 }
 

@@ -1,5 +1,5 @@
-# yoke-gateway needs FFmpeg's libraries: built by `make gateway` alone.
-GATEWAY_PKGS = libavformat libavcodec libavutil
+# yoke-gateway needs FFmpeg's libraries and libsodium: built by `make gateway` alone.
+GATEWAY_PKGS = libavformat libavcodec libavutil libsodium
 $(BUILD)/gateway/%.o: FOLDER_PKGS = $(GATEWAY_PKGS)
 # The unit tests link these, and do not need the libraries.
 GATEWAY_RULES := $(patsubst %,$(BUILD)/gateway/%.o,backlog guesses record viewer)

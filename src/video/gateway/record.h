@@ -2,12 +2,13 @@
  * big-endian numbers of 32 bits (type, value, size), followed by `size` bytes.
  *
  * Video and audio are separate fragmented MP4 streams on one timeline. The page gets them in
- * sequences: the video's header, the audio's header, and fragments that start with a keyframe. */
+ * sequences: the video's header, the audio's header, and fragments that start with a keyframe.
+ * The bytes of its records are sealed; see ticket.h. */
 #pragma once
 
 #include "core/wire/types.h"
 
-#define YK_RECORD_FORMAT 1 /* a page that was written for another one reloads itself */
+#define YK_RECORD_FORMAT 2 /* a page that was written for another one reloads itself */
 #define YK_RECORD_HEADER_SIZE 12
 #define YK_RECORD_INTRA_REFRESH (1U << 16)
 #define YK_RECORD_MAX ((size_t)4 << 20) /* bytes after the header */

@@ -9,11 +9,15 @@
 #define REPORT_MAX 512           /* bytes */
 #define SEND_BUFFER (256 * 1024) /* bytes; enough for the round trips of Wi-Fi */
 
+static const char BINARY[] = "application/octet-stream";
+
 enum status {
     OK = 200,
+    MOVED = 301,
     BAD_REQUEST = 400,
     NOT_FOUND = 404,
     CONFLICT = 409,
+    GONE = 410,
     TOO_LARGE = 413,
     TOO_MANY = 429
 };
@@ -28,6 +32,7 @@ enum claim { FROM_ANY, FROM_ONE_THAT_LEFT, FROM_NONE };
 struct query {
     char page[YK_PAGE_ID_SIZE];
     enum claim claim;
+    struct yk_page_key key; /* from the ticket */
 };
 
 static void answer(struct yk_gateway *gateway, struct yk_http_request *request, enum status status,
@@ -43,7 +48,11 @@ void yk_gateway_flush(struct yk_gateway *gateway, struct yk_gateway_screen *scre
     struct yk_bytes *outbox = &screen->viewer.outbox;
 
     if (screen->response != NULL && screen->wants_part && outbox->size > 0) {
-        gateway->table->add_part(screen->response, outbox->data, outbox->size);
+        struct yk_bytes sealed = {};
+
+        yk_records_seal(&sealed, yk_bytes_slice(outbox), &screen->key);
+        gateway->table->add_part(screen->response, sealed.data, sealed.size);
+        yk_bytes_free(&sealed);
         screen->wants_part = false;
         yk_bytes_free(outbox);
     }
@@ -89,11 +98,12 @@ static void begin_stream(struct yk_gateway *gateway, struct yk_gateway_screen *s
     yk_gateway_drop_viewer(gateway, screen);
     yk_viewer_open(&screen->viewer);
     memcpy(screen->page, query->page, sizeof screen->page);
+    screen->key = query->key;
     request->data = screen;
     screen->response = request;
     screen->wants_part = true;
     yk_bytes_free(&screen->sent_display.bytes);
-    gateway->table->answer_parts(request, "application/octet-stream", YK_HTTP_ENDLESS,
+    gateway->table->answer_parts(request, BINARY, YK_HTTP_ENDLESS,
                                  (const char *const[]){"Connection", "close"});
     yk_gateway_screen_update(screen, yk_now());
     yk_gateway_flush(gateway, screen);
@@ -160,18 +170,19 @@ struct yk_gateway_screen *yk_gateway_find(struct yk_gateway *gateway,
 }
 
 /* A page that has connected before keeps working while others at its address are guessing. */
-static enum status authorize(struct yk_gateway *gateway, uint32_t client, const char *text,
-                             const char *page, struct yk_gateway_screen **screen)
+static enum status authorize(struct yk_gateway *gateway, uint32_t client,
+                             const struct yk_ticket *ticket, struct query *query,
+                             struct yk_gateway_screen **screen)
 {
     struct yk_link_code code;
     struct yk_link_hash link;
 
-    if (!yk_link_code_parse(&code, text)) {
+    if (!yk_ticket_open(&gateway->issuer, ticket, &code, &query->key)) {
         return NOT_FOUND;
     }
     link = yk_link_hash_of(&code);
     *screen = yk_gateway_find(gateway, &link);
-    if (*screen != NULL && page[0] != '\0' && strcmp(page, (*screen)->page) == 0) {
+    if (*screen != NULL && query->page[0] != '\0' && strcmp(query->page, (*screen)->page) == 0) {
         return OK;
     }
     if (!yk_guesses_admit(&gateway->guesses, client, &link, *screen == NULL, yk_now())) {
@@ -197,30 +208,76 @@ static void on_begin(void *owner, struct yk_http_request *request)
     request->body_max = REPORT_MAX;
 }
 
-static void on_call(void *owner, struct yk_http_request *request)
+static void handle_ticket(struct yk_gateway *gateway, struct yk_http_request *request,
+                          const char *hex, const char *route)
 {
-    static const char *const policy[] = {YK_HTTP_POLICY_HEADER, YK_HTTP_POLICY "; media-src blob:"};
-    struct yk_gateway *gateway = owner;
-    struct yk_gateway_screen *screen = NULL;
-    struct query query = {0};
-    char code[64] = "", route[16] = "";
+    const bool is_stream = strcmp(route, "stream") == 0 && strcmp(request->method, "GET") == 0;
+    struct yk_gateway_screen *screen = nullptr;
+    struct query query = {};
+    struct yk_ticket ticket;
     enum status status;
 
-    (void)sscanf(request->path, "/%63[^/]/%15s", code, route);
     gateway->table->query(request, &query, on_query);
-    status = authorize(gateway, request->client, code, query.page, &screen);
-    if (route[0] == '\0') { /* the page explains a wrong link, and keeps trying it */
-        gateway->table->answer(request, status, "text/html; charset=utf-8", page_html, policy);
+    if (!yk_ticket_parse(&ticket, hex)) {
+        status = NOT_FOUND;
+    } else if (is_stream && !yk_ticket_redeem(&gateway->issuer, &ticket)) {
+        status = GONE;
+    } else {
+        status = authorize(gateway, request->client, &ticket, &query, &screen);
+    }
+    if (status == GONE) {
+        answer(gateway, request, status, "the ticket is used or has expired; reload the page\n");
     } else if (status == TOO_MANY) {
         answer(gateway, request, status, "too many wrong links; try again in a minute\n");
-    } else if (status == OK && strcmp(route, "stream") == 0 &&
-               strcmp(request->method, "GET") == 0) {
+    } else if (status == OK && is_stream) {
         begin_stream(gateway, screen, request, &query);
     } else if (status == OK && strcmp(route, "report") == 0 &&
                strcmp(request->method, "POST") == 0) {
         handle_report(gateway, screen, request, &query);
     } else {
         answer(gateway, request, NOT_FOUND, "unknown link; check it, or ask for a new one\n");
+    }
+}
+
+/* Links from before 0.11.0 have their code in the path. The answer is the same for a wrong one. */
+static void handle_stored_link(struct yk_gateway *gateway, struct yk_http_request *request,
+                               const struct yk_link_code *code, const char *route)
+{
+    if (route[0] == '\0') {
+        char target[sizeof "/#" + YK_LINK_CODE_LENGTH];
+
+        snprintf(target, sizeof target, "/#%s", code->text);
+        gateway->table->answer(request, MOVED, "text/plain", "",
+                               (const char *const[]){"Location", target});
+    } else { /* a page that is still open learns the format, and reloads itself */
+        struct yk_bytes notice = {};
+
+        yk_record_write(&notice,
+                        (struct yk_record){.type = YK_RECORD_DISPLAY, .value = YK_RECORD_FORMAT});
+        gateway->table->answer_bytes(request, OK, BINARY, notice.data, notice.size, nullptr);
+        yk_bytes_free(&notice);
+    }
+}
+
+static void on_call(void *owner, struct yk_http_request *request)
+{
+    static const char *const policy[] = {YK_HTTP_POLICY_HEADER, YK_HTTP_POLICY "; media-src blob:"};
+    struct yk_gateway *gateway = owner;
+    char word[512] = "", route[16] = "";
+    struct yk_link_code code;
+
+    (void)sscanf(request->path, "/%511[^/]/%15s", word, route);
+    if (strcmp(request->path, "/offer") == 0) {
+        const struct yk_offer offer = yk_ticket_offer(&gateway->issuer);
+
+        gateway->table->answer_bytes(request, OK, BINARY, &offer, sizeof offer, nullptr);
+    } else if (yk_ticket_parse_code(&code, word)) {
+        handle_stored_link(gateway, request, &code, route);
+    } else if (route[0] == '\0') { /* the page explains a wrong link, and keeps trying it */
+        gateway->table->answer(request, word[0] == '\0' ? OK : NOT_FOUND,
+                               "text/html; charset=utf-8", page_html, policy);
+    } else {
+        handle_ticket(gateway, request, word, route);
     }
 }
 

@@ -1,12 +1,15 @@
 /* routes.h - the gateway's HTTP interface, which is only for its own page:
  *
- *   GET /CODE                         the page
- *   GET /CODE/stream?page=ID          records without end; takes the screen from any other page
- *   GET /CODE/stream?page=ID&resume   the same, but 409 if another page has the screen
- *   GET /CODE/stream?page=ID&resume=visible   409 only if that page is not hidden or silent
- *   POST /CODE/report?page=ID         a struct yk_page_report as JSON
+ *   GET /                               the page, which has its CODE in the fragment
+ *   GET /CODE                           a permanent redirect to /#CODE, for stored links
+ *   GET /offer                          what the page needs for a TICKET; see ticket.h
+ *   GET /TICKET/stream?page=ID          records without end; takes the screen from any other page
+ *   GET /TICKET/stream?page=ID&resume   the same, but 409 if another page has the screen
+ *   GET /TICKET/stream?page=ID&resume=visible   409 only if that page is not hidden or silent
+ *   POST /TICKET/report?page=ID         a struct yk_page_report as JSON
  *
- * A wrong CODE gives 404, and too many give 429. */
+ * A wrong CODE in a ticket gives 404, and too many give 429. A stream gives 410 if its ticket was
+ * used before, or is from before a restart. */
 #pragma once
 
 #include "base/endpoint.h"
@@ -18,6 +21,7 @@ struct yk_gateway {
     const struct yk_http_table *table;
     struct yk_http *http; /* NULL: the port is closed */
     struct yk_guesses guesses;
+    struct yk_ticket_issuer issuer;
     struct yk_gateway_screen screens[YK_GATEWAY_SCREENS_MAX];
 };
 

@@ -3,6 +3,7 @@
 
 #include "gateway/display.h"
 #include "gateway/stream.h"
+#include "gateway/ticket.h"
 
 #define YK_PAGE_ID_SIZE 33
 
@@ -27,6 +28,7 @@ struct yk_gateway_screen {
 
     /* For routes.c. */
     struct yk_http_request *response; /* that carries the records; NULL: there is no browser */
+    struct yk_page_key key;           /* of that response */
     bool wants_part;                  /* it has sent all that it was given */
     char page[YK_PAGE_ID_SIZE];       /* random, chosen by the last page that connected */
 };

@@ -228,6 +228,10 @@ bool yk_gateway_serve(struct yk_listener listener, int spawner, struct yk_endpoi
     if (service.gateway.table == NULL) {
         return false;
     }
+    if (!yk_ticket_issuer_init(&service.gateway.issuer)) {
+        return yk_refuse(why, YK_EXIT_INTERNAL,
+                         "libsodium cannot make a key; start the gateway again");
+    }
     for (size_t i = 0; i < YK_GATEWAY_SCREENS_MAX; i++) {
         service.gateway.screens[i].agent = -1;
     }

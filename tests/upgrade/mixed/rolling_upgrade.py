@@ -15,6 +15,7 @@ from hotel_fixtures import upload
 from lab import BUILD, DEADLINE_S
 from old_nodes import RELEASE, released_yoke
 from screen import RATE, Screen, join, make_displays_private, make_picture, need_everything
+from wiretap import Wiretap
 
 PACKET_BYTES, SYNC_BYTE = 188, 0x47
 WATCH_PAGE = """
@@ -79,7 +80,7 @@ class Site:
         self.box_folders = (self.box.programs, BUILD)
         install_release(self.box.host, programs, self.box_folders)
         self.menu = self.add_menu(self.box.boot())
-        tablet.open(self.browser_screen.link)
+        tablet.open(self.browser_screen.stored_link)
         tablet.wait_state("connected")
         tablet.keys("Enter")
 
@@ -188,6 +189,35 @@ def test_no_screen_is_dark_beyond_its_own_restart_or_that_of_its_source(lab):
         equal((tv["faults"], tv["stream"]["lost_packets"]), ([], 0), "the old TV's faults and loss")
         equal((site.tv_agent.status()["version"], site.tv_agent.lives), (RELEASE, 1), "the TV's version and starts")
     site.box.cut_power()
+
+
+def test_a_kiosk_plays_after_the_upgrade_without_a_touch(lab):
+    need_everything()
+    make_displays_private()
+    programs = released_yoke(lab).parent
+    source, gateway = old_source(lab, programs), Gateway(install_release(lab.host("lobby"), programs))
+    screen = gateway.screen("kiosk")
+    case.pair(screen, "kiosk", source.id, wait="applied")
+    with viewer.Chromium(lab, lab.host("kiosk")) as kiosk:
+
+        def wait_playing(link):
+            kiosk.wait(link, lambda: kiosk.run("return location.href") == link and kiosk.run(FRAMES) > RATE)
+            kiosk.wait_colour("red")
+
+        wiretap = Wiretap(kiosk.host)
+        kiosk.open(screen.stored_link)
+        wait_playing(screen.stored_link)
+        equal(wiretap.leaks(screen.link), {"frames", "texts", "the link"}, "what a listener gets from the release")
+        upgrade(gateway.host)
+        equal(gateway.process.end(), 0, "the gateway's exit status")
+        gateway.start()
+        restart(screen)
+        wait_playing(screen.link)
+        kiosk.open("about:blank")
+        wiretap = Wiretap(kiosk.host)
+        kiosk.open(screen.stored_link)  # its start page
+        wait_playing(screen.link)
+        equal(wiretap.leaks(screen.link), set(), "what he gets after the upgrade")
 
 
 def test_a_source_that_was_made_plain_stays_plain(lab):

@@ -2,11 +2,12 @@
 const screenLinks = {
   /** @type {(name: string, link: string) => void} */
   show(name, link) {
-    const { origin, hostname, pathname } = new URL(link);
-    const groups = pathname.slice(1).match(/.{1,4}/g); // set apart by CSS, so that a copy has no spaces
+    const { hostname } = new URL(link);
+    const codeAt = link.search(/\w+$/);
+    const groups = link.slice(codeAt).match(/.{1,4}/g); // set apart by CSS, so that a copy has no spaces
     const text = nest(
       make("p", "link-text screen-link"),
-      make("span", "", origin + "/"),
+      make("span", "", link.slice(0, codeAt)),
       nest(make("span"), ...groups.map((group) => make("b", "", group))),
     );
     openDialog("Link for " + name, [

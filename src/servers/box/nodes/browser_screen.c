@@ -28,7 +28,7 @@ void yk_box_link_reveal(const struct yk_box_form *form, json_t *result)
         json_t *base = yk_box_site_link_base();
 
         json_object_set_new(result, "link",
-                            json_pack("s+", json_string_value(base), form->link_code.text));
+                            json_pack("s++", json_string_value(base), "#", form->link_code.text));
         json_decref(base);
     }
 }

@@ -1,0 +1,98 @@
+"""Tickets, and links that have their code in the path."""
+
+import case
+import viewer
+from gateway import Gateway
+from patio import Patio, in_all_browsers, in_browsers, wait_moving
+from reader import Reader, request
+from ticket import Ticket, stream_status
+from wiretap import Wiretap
+
+OFFERS_KEPT = 256
+
+
+def test_a_ticket_opens_one_stream(lab):
+    gateway, tablet = Gateway(lab.host("box")), lab.host("tablet")
+    screen = gateway.screen("patio")
+    early, reader = Ticket(tablet, screen.link), Reader(tablet, screen)
+    case.equal(reader.ticket.request("stream?page=reader").status, 410, "a repeated request")
+    waiting = Ticket(tablet, screen.link)
+    case.equal(
+        [waiting.request(route).status for route in ("stream?page=other&resume", "stream?page=other")],
+        [409, 410],
+        "a refused request, and the same as a takeover",
+    )
+    case.equal(reader.report(), 200, "the first page keeps the screen")
+    case.equal(early.request("stream").status, 200, "an unused ticket that is older than the others")
+
+    forgotten = Ticket(tablet, screen.link)
+    for _ in range(OFFERS_KEPT):
+        request(tablet, screen, "/offer").read()
+    case.equal(forgotten.request("stream").status, 410, "a ticket whose offer is no longer kept")
+
+    stale = Ticket(tablet, screen.link)
+    gateway.process.end()
+    gateway.start()
+    gateway.process.wait_until("the gateway's port", gateway.is_listening)
+    case.equal(stale.request("stream").status, 410, "a ticket from before a restart")
+
+
+def test_damaged_tickets_are_refused(lab):
+    screen, tablet = Gateway(lab.host("box")).screen("patio"), lab.host("tablet")
+    for name, damage in {
+        "cut short": lambda text: text[:-2],
+        "without a box": lambda text: text[:112],
+        "an odd length": lambda text: text + "0",
+        "too long": lambda text: text + "00" * 48,
+        "far too long": lambda text: text * 20,
+        "not hex": lambda text: text + "zz",
+        "a key of zeros": lambda text: "0" * 64 + text[64:],
+    }.items():
+        ticket = Ticket(tablet, screen.link)
+        case.equal(request(tablet, screen, f"/{damage(ticket.hex)}/stream").status, 404, name)
+    case.equal(stream_status(tablet, screen.link, screen.code.ljust(63, "-")), 200, "the longest ticket")
+
+
+def test_a_code_in_the_path_is_only_redirected(lab):
+    screen, tablet = Gateway(lab.host("box")).screen("patio"), lab.host("tablet")
+    reader = Reader(tablet, screen)
+    for code in (screen.code, "z" * 16):
+        for path in (f"/{code}", f"/{code[:8].upper()}-{code[8:12]}%20{code[12:]}/"):
+            response = request(tablet, screen, path)
+            case.equal((response.status, response.getheader("Location")), (301, f"/#{code}"), path)
+        case.equal(
+            request(tablet, screen, f"/{code}/stream?page=old").read(),
+            b"\0\0\0D\0\0\0\2\0\0\0\0",
+            "what a page of 0.10.0 gets",
+        )
+    case.equal(reader.report(), 200, "the open page keeps the screen")
+
+
+@in_all_browsers
+def a_stored_link_plays(patio, tablet):
+    patio.film("red")
+    patio.switch("red")
+    tablet.open(patio.screen.stored_link)
+    wait_moving(tablet, "red")
+    case.equal(tablet.run("return location.href"), patio.screen.link, "the address")
+
+
+@in_browsers(viewer.Chromium, viewer.WebKit)
+def a_link_that_is_opened_again_reloads(patio, tablet):
+    """Firefox does not tell the page."""
+    patio.open(tablet)
+    tablet.run("window.isOld = true")
+    tablet.open(patio.screen.link)
+    tablet.wait("the page has loaded again", lambda: tablet.run("return !window.isOld"))
+    tablet.wait_state("connected")
+
+
+def test_a_stored_link_is_sent_only_once(lab):
+    screen = Patio(lab).screen
+    with viewer.Chromium(lab, lab.host("tablet")) as tablet:
+        wiretap = Wiretap(tablet.host)
+        for _ in range(2):
+            tablet.open(screen.stored_link)
+            tablet.wait_state("connected")
+            tablet.open("about:blank")
+    case.equal(wiretap.read().count(f"GET /{screen.code}".encode()), 1, "requests with the code")
