@@ -80,6 +80,13 @@ function advance() {
   showHint(sequence !== null && (sequence.isSoundBlocked() || blocked === "video"));
 }
 
+/** Appending each fragment at once costs more than decrypting it, so most wait for the next turn. */
+function advanceIfUrgent() {
+  if (!(sequence && sequence.playback && sequence.playback.hasReserve())) {
+    advance();
+  }
+}
+
 /** The black cover can lie over the frame of an earlier, private source. */
 const hidesPrivateVideo = () => document.hidden && (display.private || display.black);
 
@@ -175,7 +182,7 @@ async function readStream() {
       while ((part = (await withTimeout(reader.read())).value)) {
         heardAt = performance.now();
         rest = handleRecords(rest.length > 0 ? joinBytes([rest, part]) : part);
-        advance();
+        advanceIfUrgent();
       }
     }
     return response.status;

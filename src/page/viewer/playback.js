@@ -4,6 +4,7 @@ const DELAY_S = 0.45; // a still picture has a frame every 0.2 s, and decoders n
 const DELAY_MAX_S = 2.5;
 const DELAY_STEP_S = 0.25; // added when the data has run out
 const DELAY_DECAY_S = 0.01; // per second
+const RESERVE_S = 0.3; // while more is buffered, new fragments are appended in batches
 const JUMP_S = 1.5; // a larger excess is skipped, and a smaller one played faster
 const JUMP_PERIOD_MS = 5000; // a jump decodes all frames since the keyframe
 const KEPT_S = 10; // of played data
@@ -100,6 +101,7 @@ class Playback {
     this.frameStep = 0;
     this.reordering = 0; // the most that a B-frame was behind `frameTime`
     this.delay = DELAY_S;
+    this.end = 0; // of the buffered data
     this.lead = 0; // the most that was buffered ahead since `pacedAt`
     this.pacedAt = 0;
     this.jumpedAt = 0;
@@ -175,6 +177,7 @@ class Playback {
     const lead = end - video.currentTime;
     const mayJump = !video.seeking && (!this.isStarted || now - this.jumpedAt >= JUMP_PERIOD_MS);
 
+    this.end = end;
     if (!video.seeking && video.currentTime >= start) {
       this.isShown = this.isShown || video.readyState >= video.HAVE_CURRENT_DATA;
       this.isStarted = this.isStarted || lead >= this.delay - 0.1;
@@ -211,6 +214,11 @@ class Playback {
     this.pacedAt = now;
     this.lead = 0;
     this.isStarved = false;
+  }
+
+  /** @returns {boolean} */
+  hasReserve() {
+    return this.isStarted && this.end - video.currentTime > RESERVE_S;
   }
 
   /** @returns {boolean} false after a jump, which shows a new frame even in a stuck video */
