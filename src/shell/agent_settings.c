@@ -143,13 +143,14 @@ static struct yk_slice fallback_media(const struct yk_agent_settings *settings,
 {
     const struct yk_id *fallback = &view->settings->fallback, *paired = &view->pairing->producer;
     const struct yk_peer *peer = fallback->size > 0 ? yk_peers_find(view->peers, fallback) : NULL;
+    const struct yk_slice shown = {settings->fallback, settings->fallback_size};
 
     if (peer == NULL || paired->size == 0 || yk_id_equal(fallback, paired)) {
         return (struct yk_slice){NULL, 0};
     }
     if (yk_id_equal(&settings->traits.traits.showing, fallback) &&
-        uv_hrtime() < peer->rival_until) {
-        return (struct yk_slice){settings->fallback, settings->fallback_size};
+        yk_peer_rival_offers(peer, shown, YK_SOURCE_HOLD, uv_hrtime())) {
+        return shown;
     }
     if (is_off_hours(peer) || peer->presence == YK_PRESENCE_GONE ||
         peer->role != YK_ROLE_PRODUCER || peer->kind != view->options->kind ||

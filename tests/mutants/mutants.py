@@ -239,12 +239,11 @@ MUTANTS = [
      "consumer->readiness == YK_READINESS_READY || consumer->readiness == YK_READINESS_ABSENT) {\n"
      "        yk_attachment_status"),
     ("changed-media-not-noticed", "node/consumer.c",
-     "(struct yk_slice){attachment->media, attachment->media_size});",
-     "(struct yk_slice){yk_peer_text(peer).media.data, attachment->media_size});"),
+     "!yk_slice_equal(media, held_media(consumer))", "media.size != held_media(consumer).size"),
     ("return-of-the-producer-not-noticed", "node/consumer.c",
      "renewed || before != YK_READINESS_READY ||", "renewed ||"),
     ("copy-replaces-the-picture", "node/consumer.c", "if (keeps_picture(consumer, peer, outbox->now)) {",
-     "if (keeps_picture(consumer, peer, YK_TIME_NEVER)) {"),
+     "if (keeps_picture(consumer, peer, outbox->now + YK_HOUR)) {"),
     # what is said
     ("silent-for-too-long-is-live", "site/peers.c",
      "now < timeout_of(peers, peer)", "now < peer->last_ann + 2 * YK_PEER_TIMEOUT"),

@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import signal
 import threading
 import time
 
@@ -212,6 +213,9 @@ def test_a_copy_of_the_source_is_shown_only_after_the_original(lab):
     screen = add_screen(lab, "tv", menu)
     since = time.monotonic()
     expect_original_stays(screen, start_copy(lab, menu, RED), since)
+    os.kill(screen.player(), signal.SIGKILL)
+    screen.eye.wait("black")
+    screen.eye.wait("red")
     menu.agent.kill()
     screen.eye.wait("blue")
     screen.decoder.wait_state("active")

@@ -138,15 +138,19 @@ static bool plays_on(const struct record *record, const struct world *world,
            yk_slice_equal(received->media_ann->frame.as.ann.media, media_of(record));
 }
 
-/* True when the picture works, and the host that it is from may still send it. */
+/* True when the host that the picture is from has announced it lately, and another host since. */
 static bool has_rival(const struct record *record, const struct world *world,
                       const struct agent *agent, const struct step *step)
 {
     const struct received *received = producer_heard(world, agent);
 
-    return agent->kind == YK_KIND_HDMI && record->evidence && received != NULL &&
+    return agent->kind == YK_KIND_HDMI && record->question == ASKED_ATTACH && received != NULL &&
+           received->rival != NULL &&
+           yk_slice_equal(received->rival->frame.as.ann.media, media_of(record)) &&
            yk_id_equal(&step->pairing_before.producer, &agent->view.pairing->producer) &&
-           step->input->now < received->rival_until && world->agent_count <= world->plan.tracked;
+           step->input->now <
+               received->rival_at + (record->evidence ? YK_SOURCE_HOLD : YK_LISTEN_TIME) &&
+           world->agent_count <= world->plan.tracked;
 }
 
 static void see_switch(struct record *record, const struct agent *agent, yk_time now)
@@ -226,7 +230,8 @@ static void see_consumer_active(const struct record *record, struct world *world
                "announces active and its producer is not there");
     check_that(world, record->ticked < received->at + YK_PEER_TIMEOUT, "active-evidence", agent,
                "announces active and its producer has been silent for too long");
-    if (agent->kind == YK_KIND_HDMI && received->at < received->rival_until) {
+    if (agent->kind == YK_KIND_HDMI && received->rival != NULL &&
+        received->at < received->rival_at + YK_SOURCE_HOLD) {
         return; /* it keeps the picture of the other host */
     }
     check_that(world,

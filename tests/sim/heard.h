@@ -8,8 +8,9 @@ struct received {
     struct sent *ann;       /* the last announcement, or NULL */
     struct sent *media_ann; /* the last one with media */
     yk_time at;             /* time of the last announcement, by the receiver's clock */
-    yk_time rival_until; /* two hosts have announced it, and the other may still send until then */
-    bool gone;           /* a bye came after that */
+    struct sent *rival;     /* the last announcement by another host than that of `ann`, or NULL */
+    yk_time rival_at;
+    bool gone; /* a bye came after that */
 };
 
 struct heard_all;

@@ -137,7 +137,7 @@ void yk_attachment_attach(struct yk_attachment *attachment, struct yk_slice medi
     attachment->wanted = true;
     attachment->media_size = media.size;
     if (media.size > 0) {
-        memcpy(attachment->media, media.data, media.size);
+        memmove(attachment->media, media.data, media.size);
     }
     if (is_releasing(attachment)) {
         if (attachment->reason == YK_DETACH_UNPAIR) {

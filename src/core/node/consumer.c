@@ -48,19 +48,22 @@ static void report_mismatch(const struct yk_consumer *consumer, struct yk_outbox
                     (struct yk_slice){status.err, status.err_size});
 }
 
-static bool has_other_media(const struct yk_attachment *attachment, const struct yk_peer *peer)
+static struct yk_slice held_media(const struct yk_consumer *consumer)
 {
-    return !yk_slice_equal(yk_peer_text(peer).media,
-                           (struct yk_slice){attachment->media, attachment->media_size});
+    return (struct yk_slice){consumer->attachment.media, consumer->attachment.media_size};
 }
 
-/* A copy of the producer must not replace a working picture (docs/protocol.md#consumer). */
+/* A copy of the producer must not replace a working picture (docs/protocol.md#consumer). One that is
+ * only starting again stays too, until the original misses an announcement. */
 static bool keeps_picture(const struct yk_consumer *consumer, const struct yk_peer *peer,
                           yk_time now)
 {
-    return consumer->kind == YK_KIND_HDMI && consumer->attachment.phase == YK_ATTACHMENT_ATTACHED &&
-           peer != NULL && peer->presence == YK_PRESENCE_LIVE && now < peer->rival_until &&
-           has_other_media(&consumer->attachment, peer);
+    enum yk_attachment_phase phase = consumer->attachment.phase;
+    yk_time period = phase == YK_ATTACHMENT_ATTACHED ? YK_SOURCE_HOLD : YK_LISTEN_TIME;
+
+    return consumer->kind == YK_KIND_HDMI && phase >= YK_ATTACHMENT_ATTACHING && peer != NULL &&
+           peer->presence == YK_PRESENCE_LIVE &&
+           yk_peer_rival_offers(peer, held_media(consumer), period, now);
 }
 
 /* Attaches or releases according to what is known of the producer. `renewed`: attach again even if
@@ -70,12 +73,16 @@ static void follow_producer(struct yk_consumer *consumer, bool renewed,
 {
     const struct yk_peer *peer;
     enum yk_readiness before = consumer->readiness;
-    struct yk_peer_text text;
+    struct yk_slice media = {};
 
     consumer->readiness = find_readiness(consumer, peers, &peer);
     if (keeps_picture(consumer, peer, outbox->now)) {
         consumer->readiness = YK_READINESS_READY;
-    } else if (consumer->readiness != YK_READINESS_READY) {
+        media = held_media(consumer);
+    } else if (consumer->readiness == YK_READINESS_READY) {
+        media = yk_peer_text(peer).media;
+    }
+    if (consumer->readiness != YK_READINESS_READY) {
         /* A picture keeps playing when its producer stops announcing: nothing that is
          * attached is released here. */
         yk_attachment_cancel_next(&consumer->attachment);
@@ -88,9 +95,8 @@ static void follow_producer(struct yk_consumer *consumer, bool renewed,
             report_mismatch(consumer, outbox);
         }
     } else if (renewed || before != YK_READINESS_READY ||
-               has_other_media(&consumer->attachment, peer)) {
-        text = yk_peer_text(peer);
-        yk_attachment_attach(&consumer->attachment, text.media, outbox);
+               !yk_slice_equal(media, held_media(consumer))) {
+        yk_attachment_attach(&consumer->attachment, media, outbox);
     }
 }
 

@@ -3,6 +3,8 @@
 #include <assert.h>
 #include <string.h>
 
+#include "core/wire/body_hash.h"
+
 struct yk_peer_text yk_peer_text(const struct yk_peer *peer)
 {
     const uint8_t *at = peer->text;
@@ -100,6 +102,12 @@ bool yk_peer_is_other_host(const struct yk_peer *peer, const struct yk_ann *ann)
     const uint8_t *known = peer->traits.address.ip, *stated = ann->traits.address.ip;
 
     return known[0] != 0 && stated[0] != 0 && memcmp(known, stated, 4) != 0;
+}
+
+bool yk_peer_rival_offers(const struct yk_peer *peer, struct yk_slice media, yk_time period,
+                          yk_time now)
+{
+    return now < peer->rival.at + period && peer->rival.media == yk_slice_hash(media);
 }
 
 struct yk_settings yk_peer_settings(const struct yk_peer *peer)

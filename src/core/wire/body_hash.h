@@ -3,14 +3,19 @@
 
 #include "core/wire/frame.h"
 
-/* FNV-1a of the body of the frame that was decoded last. */
-static inline uint64_t yk_body_hash(const struct yk_decoder *decoder)
+/* FNV-1a. */
+static inline uint64_t yk_slice_hash(struct yk_slice bytes)
 {
-    struct yk_slice body = yk_json_encoded(&decoder->json, decoder->body_token);
     uint64_t value = UINT64_C(0xcbf29ce484222325);
 
-    for (size_t i = 0; i < body.size; i++) {
-        value = (value ^ body.data[i]) * UINT64_C(0x100000001b3);
+    for (size_t i = 0; i < bytes.size; i++) {
+        value = (value ^ bytes.data[i]) * UINT64_C(0x100000001b3);
     }
     return value;
+}
+
+/* Of the body of the frame that was decoded last. */
+static inline uint64_t yk_body_hash(const struct yk_decoder *decoder)
+{
+    return yk_slice_hash(yk_json_encoded(&decoder->json, decoder->body_token));
 }

@@ -71,6 +71,7 @@ START_TEST(a_copy_of_the_source_never_replaces_a_working_picture)
                      &(struct yk_frame){.type = YK_TYPE_BYE, .seq = 2000000 + ++rig.peer_seq});
         }
         hear_host(2, YK_KIND_HDMI, MEDIA_6);
+        rig_report(&rig, YK_REPORT_ACTIVE, "joined");
         rig_expect_not(&rig, "detach");
         rig_expect_not(&rig, "attach " MEDIA_6);
         ck_assert_int_eq(rig.last.state, YK_STATE_ACTIVE);
@@ -82,7 +83,33 @@ END_TEST
 START_TEST(another_host_is_attached_as_soon_as_the_picture_ends)
 {
     start_with_copy();
+    rig_pass(&rig, YK_LISTEN_TIME);
     rig_report(&rig, YK_REPORT_PENDING, "nothing arrives");
+    rig_expect_has(&rig, "attach " MEDIA_6 "\n");
+}
+END_TEST
+
+START_TEST(a_player_that_starts_again_keeps_the_original)
+{
+    start_with_copy();
+    rig_report(&rig, YK_REPORT_PENDING, "waiting for the player");
+    for (int i = 0; i < 10; i++) {
+        rig_pass(&rig, YK_ANN_INTERVAL);
+        hear_host(2, YK_KIND_HDMI, MEDIA_6);
+        hear_host(1, YK_KIND_HDMI, MEDIA_5);
+    }
+    rig_intent(&rig, "dec-1", "enc-1", 8, "op-a");
+    rig_expect_has(&rig, "attach " MEDIA_5);
+    rig_expect_not(&rig, "detach");
+}
+END_TEST
+
+START_TEST(a_copy_with_lower_numbers_delays_no_change_of_the_original)
+{
+    rig_start_paired(&rig);
+    hear_host(2, YK_KIND_HDMI, MEDIA_5);
+    hear_host(1, YK_KIND_HDMI, "{}");
+    hear_host(2, YK_KIND_HDMI, MEDIA_6);
     rig_expect_has(&rig, "attach " MEDIA_6 "\n");
 }
 END_TEST
@@ -453,6 +480,8 @@ int main(void)
         producer_in_error_that_has_media_is_attached_to,
         a_copy_of_the_source_never_replaces_a_working_picture,
         another_host_is_attached_as_soon_as_the_picture_ends,
+        a_player_that_starts_again_keeps_the_original,
+        a_copy_with_lower_numbers_delays_no_change_of_the_original,
         an_appliance_that_reports_no_end_follows_when_the_first_host_is_silent,
         the_same_host_or_the_successor_of_one_that_left_is_attached_at_once,
         a_usb_port_follows_its_source_to_another_host_at_once,
