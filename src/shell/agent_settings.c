@@ -149,7 +149,7 @@ static struct yk_slice fallback_media(const struct yk_agent_settings *settings,
         return (struct yk_slice){NULL, 0};
     }
     if (yk_id_equal(&settings->traits.traits.showing, fallback) &&
-        yk_peer_rival_offers(peer, shown, YK_SOURCE_HOLD, uv_hrtime())) {
+        yk_peer_twin_offers(peer, shown, YK_SOURCE_HOLD, uv_hrtime())) {
         return shown;
     }
     if (is_off_hours(peer) || peer->presence == YK_PRESENCE_GONE ||

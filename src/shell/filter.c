@@ -179,7 +179,7 @@ static bool needs_event(const struct yk_filter *filter, const struct yk_filter_n
 }
 
 /* The node has the higher numbers of a copy of its source, and must know that the original still runs. */
-static bool is_from_rival(const struct yk_frame *frame, const struct yk_filter_node *node)
+static bool is_from_twin(const struct yk_frame *frame, const struct yk_filter_node *node)
 {
     const struct yk_peer *peer = yk_peers_find(node->peers, &frame->origin);
 
@@ -195,7 +195,7 @@ bool yk_filter_passes(const struct yk_filter *filter, const struct yk_filter_nod
         return true; /* even a stale frame can reveal an ID conflict */
     }
     if (!filter->is_accepted) {
-        return is_from_rival(frame, node);
+        return is_from_twin(frame, node);
     }
     switch (frame->type) {
     case YK_TYPE_ANN:

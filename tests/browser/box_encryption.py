@@ -68,7 +68,7 @@ def test_the_form_has_three_choices_and_names_the_screens_that_one_would_blank(l
         admin.tab("devices")
         add(admin, "Test pattern")
         admin.keys("Menu")
-        admin.wait_text("dialog[open]", "The video is encrypted, except")
+        admin.wait_text("dialog[open]", "The video is encrypted. Somebody")
         equal(admin.run(TITLES, field("encrypt")), ["*" + SITE, PLAYERS, ANYONE], "the choices")
         look(admin, "site")
         admin.does(SUBMIT, answer="Done Added Menu")

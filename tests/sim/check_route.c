@@ -139,17 +139,17 @@ static bool plays_on(const struct record *record, const struct world *world,
 }
 
 /* True when the host that the picture is from has announced it lately, and another host since. */
-static bool has_rival(const struct record *record, const struct world *world,
-                      const struct agent *agent, const struct step *step)
+static bool has_twin(const struct record *record, const struct world *world,
+                     const struct agent *agent, const struct step *step)
 {
     const struct received *received = producer_heard(world, agent);
 
     return agent->kind == YK_KIND_HDMI && record->question == ASKED_ATTACH && received != NULL &&
-           received->rival != NULL &&
-           yk_slice_equal(received->rival->frame.as.ann.media, media_of(record)) &&
+           received->twin != NULL &&
+           yk_slice_equal(received->twin->frame.as.ann.media, media_of(record)) &&
            yk_id_equal(&step->pairing_before.producer, &agent->view.pairing->producer) &&
            step->input->now <
-               received->rival_at + (record->evidence ? YK_SOURCE_HOLD : YK_LISTEN_TIME) &&
+               received->twin_at + (record->evidence ? YK_SOURCE_HOLD : YK_LISTEN_TIME) &&
            world->agent_count <= world->plan.tracked;
 }
 
@@ -201,7 +201,7 @@ static void see_detach(struct record *record, struct world *world, const struct 
                "picture-outlives", agent, "a producer lets go without being stopped");
     check_that(world, reason == YK_DETACH_STOP || !plays_on(record, world, agent, step),
                "picture-outlives", agent, "a picture that plays is torn down");
-    check_that(world, reason == YK_DETACH_STOP || !has_rival(record, world, agent, step),
+    check_that(world, reason == YK_DETACH_STOP || !has_twin(record, world, agent, step),
                "picture-outlives-a-copy", agent, "a second sender replaces a working picture");
     /* A first call may also answer a driver that claims to hold something. */
     if (record->question == ASKED_ATTACH ||
@@ -230,8 +230,8 @@ static void see_consumer_active(const struct record *record, struct world *world
                "announces active and its producer is not there");
     check_that(world, record->ticked < received->at + YK_PEER_TIMEOUT, "active-evidence", agent,
                "announces active and its producer has been silent for too long");
-    if (agent->kind == YK_KIND_HDMI && received->rival != NULL &&
-        received->at < received->rival_at + YK_SOURCE_HOLD) {
+    if (agent->kind == YK_KIND_HDMI && received->twin != NULL &&
+        received->at < received->twin_at + YK_SOURCE_HOLD) {
         return; /* it keeps the picture of the other host */
     }
     check_that(world,

@@ -35,7 +35,7 @@ static void forget(struct received *received)
 {
     keep(&received->ann, NULL);
     keep(&received->media_ann, NULL);
-    keep(&received->rival, NULL);
+    keep(&received->twin, NULL);
     *received = (struct received){0};
 }
 
@@ -81,15 +81,15 @@ void heard_step(struct heard_all *all, const struct agent *agent, const struct s
     }
     received = &row_of(all, agent)[sent->origin];
     if (step->verdict == YK_DROP_STALE && is_from_other_host(received, sent)) {
-        keep(&received->rival, sent);
-        received->rival_at = step->input->now;
+        keep(&received->twin, sent);
+        received->twin_at = step->input->now;
     }
     if (step->verdict != YK_DROP_NONE) {
         return;
     }
     if (!received->gone && is_from_other_host(received, sent)) {
-        keep(&received->rival, received->ann);
-        received->rival_at = received->at;
+        keep(&received->twin, received->ann);
+        received->twin_at = received->at;
     }
     if (sent->frame.type == YK_TYPE_ANN) {
         keep(&received->ann, sent);

@@ -8,8 +8,8 @@ struct received {
     struct sent *ann;       /* the last announcement, or NULL */
     struct sent *media_ann; /* the last one with media */
     yk_time at;             /* time of the last announcement, by the receiver's clock */
-    struct sent *rival;     /* the last announcement by another host than that of `ann`, or NULL */
-    yk_time rival_at;
+    struct sent *twin;      /* the last announcement by another host than that of `ann`, or NULL */
+    yk_time twin_at;
     bool gone; /* a bye came after that */
 };
 

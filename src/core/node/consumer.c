@@ -63,7 +63,7 @@ static bool keeps_picture(const struct yk_consumer *consumer, const struct yk_pe
 
     return consumer->kind == YK_KIND_HDMI && phase >= YK_ATTACHMENT_ATTACHING && peer != NULL &&
            peer->presence == YK_PRESENCE_LIVE &&
-           yk_peer_rival_offers(peer, held_media(consumer), period, now);
+           yk_peer_twin_offers(peer, held_media(consumer), period, now);
 }
 
 /* Attaches or releases according to what is known of the producer. `renewed`: attach again even if

@@ -104,10 +104,10 @@ bool yk_peer_is_other_host(const struct yk_peer *peer, const struct yk_ann *ann)
     return known[0] != 0 && stated[0] != 0 && memcmp(known, stated, 4) != 0;
 }
 
-bool yk_peer_rival_offers(const struct yk_peer *peer, struct yk_slice media, yk_time period,
-                          yk_time now)
+bool yk_peer_twin_offers(const struct yk_peer *peer, struct yk_slice media, yk_time period,
+                         yk_time now)
 {
-    return now < peer->rival.at + period && peer->rival.media == yk_slice_hash(media);
+    return now < peer->twin.at + period && peer->twin.media == yk_slice_hash(media);
 }
 
 struct yk_settings yk_peer_settings(const struct yk_peer *peer)

@@ -27,9 +27,9 @@ enum yk_presence {
 
 /* The last announcement of a peer's ID by another host. That may be the original, whose frames are
  * dropped because a copy has higher numbers. */
-struct yk_rival {
+struct yk_twin {
     yk_time at;
-    uint64_t media; /* their yk_slice_hash; 0: there is no rival */
+    uint64_t media; /* their yk_slice_hash; 0: there is no twin */
 };
 
 struct yk_peer {
@@ -47,7 +47,7 @@ struct yk_peer {
     yk_faults faults;  /* as announced; read them with yk_faults_of (diagnosis/verdict.h) */
     int64_t clock_ahead_ms; /* timestamp of its last announcement minus our clock */
     yk_time last_ann;
-    struct yk_rival rival;
+    struct yk_twin twin;
     struct yk_source source;       /* where its frames come from */
     char key[YK_FINGERPRINT_SIZE]; /* fingerprint of its signing key; "" in open mode */
     enum yk_role role;
@@ -87,9 +87,9 @@ const uint8_t *yk_peer_host(const struct yk_peer *peer);
 const uint8_t *yk_peer_twin_host(const struct yk_peer *peer);
 /* True if this announcement of the peer's ID states another host than the last accepted one did. */
 bool yk_peer_is_other_host(const struct yk_peer *peer, const struct yk_ann *ann);
-/* True if the peer's rival has announced these media within `period`. */
-bool yk_peer_rival_offers(const struct yk_peer *peer, struct yk_slice media, yk_time period,
-                          yk_time now);
+/* True if the peer's twin has announced these media within `period`. */
+bool yk_peer_twin_offers(const struct yk_peer *peer, struct yk_slice media, yk_time period,
+                         yk_time now);
 /* The peer's settings, with its name. */
 struct yk_settings yk_peer_settings(const struct yk_peer *peer);
 /* The tile that belongs to the peer's announced pairing; zeroed if it shows the whole picture. */

@@ -92,7 +92,7 @@ void yk_seal_notice_write(char notice[YK_SEAL_NOTICE_SIZE], const char *seal,
     snprintf(notice, YK_SEAL_NOTICE_SIZE, "%.41s-%.32s", seal, hex);
 }
 
-bool yk_seal_notice_take(char notice[YK_SEAL_NOTICE_SIZE], struct yk_slice datagram)
+bool yk_seal_notice_parse(char notice[YK_SEAL_NOTICE_SIZE], struct yk_slice datagram)
 {
     char text[YK_SEAL_NOTICE_SIZE] = "";
 

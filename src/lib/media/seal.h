@@ -44,7 +44,7 @@ bool yk_seal_derive(struct yk_stream_key *key, const char *seal, const struct yk
 void yk_seal_notice_write(char notice[YK_SEAL_NOTICE_SIZE], const char *seal,
                           const struct yk_key *site, const char *source, bool admits_browsers);
 /* True if the datagram has the form of a notice, and is then copied to `notice`. Needs no key. */
-bool yk_seal_notice_take(char notice[YK_SEAL_NOTICE_SIZE], struct yk_slice datagram);
+bool yk_seal_notice_parse(char notice[YK_SEAL_NOTICE_SIZE], struct yk_slice datagram);
 /* Accepts any text. True, with its seal, if it is a genuine notice of this source. */
 [[nodiscard]] bool yk_seal_notice_read(char seal[YK_SEAL_SIZE], const char *notice,
                                        const struct yk_auth *auth, const char *source,

@@ -168,7 +168,7 @@ const ENCRYPTIONS = {
   site: {
     encrypt: null,
     title: "This site's screens",
-    hint: "The video is encrypted, except on the last step to a browser screen.",
+    hint: "The video is encrypted. Somebody who can change a browser screen's traffic can still watch it.",
     formats: ["sealed", "browser"],
   },
   players: {

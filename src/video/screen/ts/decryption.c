@@ -34,7 +34,7 @@ bool yk_decryption_handle(struct yk_decryption *decryption, struct yk_address *f
     if (!decryption->current.key.is_set) {
         return true;
     }
-    if (yk_seal_notice_take(decryption->notice, *datagram)) {
+    if (yk_seal_notice_parse(decryption->notice, *datagram)) {
         return false;
     }
     size = yk_cipher_unseal(&decryption->current, decryption->plain, *datagram);
