@@ -116,7 +116,8 @@ def test_an_import_asks_where_its_transmitters_are_available(lab):
 def test_a_first_tablet_gets_the_earlier_sources_in_one_step(lab):
     venue = Venue(lab, {"Bar": ["TV 1"]}, [], real=False)
     added = [venue.add(name.lower(), "producer", name, real=False) for name in ("Music", "Payroll", "Sport")]
-    venue.control.wait_heard(*added)
+    added.append(venue.add("till", "producer", "Till", real=False))
+    venue.control.wait_heard(*added, venue.add("till-input", "consumer", "Till's port", "usb", real=False))
     with venue.page("admin") as admin:
         admin.tab("setup/accounts")
         admin.press("New tablet or panel")
@@ -126,9 +127,10 @@ def test_a_first_tablet_gets_the_earlier_sources_in_one_step(lab):
         admin.keys("Escape")
         admin.tab("setup/rooms")
         with dialog(admin, "Offer sources"):
-            admin.press("All of them")
+            admin.wait_text("dialog[open]", "Till (computer)")
+            admin.press("All except computers")
             admin.press("Payroll")
             admin.audit("the list")
             keep(admin, "offer-list")
         admin.wait_text("#setup-rooms", "Music, Sport")
-    equal([rooms_of(venue, source) for source in added], [([], True), ([], False), ([], True)], "what is offered")
+    equal([rooms_of(venue, source) for source in added], [([], True), ([], False)] * 2, "what is offered")

@@ -69,7 +69,7 @@ function offerSource(id, rooms) {
 /** @param {Device} source */
 function askForRooms(source) {
   const picker = roomPicker("Available in", roomsOffering(source));
-  const hint = make("p", "quiet", "Only screens in these rooms can be switched to this source. If no room is selected, only accounts with access to all rooms can use it. If the source later becomes a computer or a desktop, choose All rooms again.");
+  const hint = make("p", "quiet", "Only screens in these rooms can be switched to this source. If no room is selected, only accounts with access to all rooms can use it. All rooms lapses if the source later becomes a computer or a desktop.");
   const saved = () => model.sources.has(source.id) ? { rooms: roomsOffering(model.sources.get(source.id)) } : null;
   const editsOf = trackEdits(() => ({ rooms: picker.picked() }), saved());
   openDialog(deviceName(source), [picker.root, hint], "Save", () => {

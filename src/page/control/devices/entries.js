@@ -1,7 +1,7 @@
 // entries.js - screens, sources and named walls in the one form that the Devices tab lists.
 
 /**
- * @typedef {ScreenView & PreviewSource & FaultyDevice & {host?: string | null, alias?: string, number: number | null, belongs?: string | null,
+ * @typedef {ScreenView & PreviewSource & FaultyDevice & {host?: string | null, alias?: string, computer?: boolean, number: number | null, belongs?: string | null,
  *   everywhere?: boolean, replaceable: boolean, spares: string[], subnet?: string | null, box?: string | null, content?: boolean,
  *   no_tv?: boolean, system?: string, network?: number, laptop?: SiteSource["laptop"],
  *   diagnosis?: {offline?: string, cause: string | null, remedy: string | null, about_appliance: boolean, presence: "lost" | "gone" | null}}} Device a screen or a source

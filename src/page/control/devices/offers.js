@@ -85,9 +85,11 @@ function availabilityNote(source) {
   if (rooms === null || model.rooms.size === 0 || source.desk_part) {
     return "";
   }
-  return rooms.length === 0
-    ? "Tablets and other accounts that are limited to rooms do not get it until you choose rooms here."
-    : "Screens and tablets of other rooms do not get it.";
+  if (rooms.length > 0) {
+    return "Screens and tablets of other rooms do not get it.";
+  }
+  const cause = source.computer ? "It shows a computer. " : "";
+  return cause + "Tablets and other accounts that are limited to rooms do not get it until you choose rooms here.";
 }
 
 /** @returns {Device[]} the sources that accounts with limited rooms cannot use; a desk's own go with its screen */
@@ -101,18 +103,20 @@ function askToOfferSources() {
     return;
   }
   const all = checkbox();
+  const isComputer = (/** @type {string} */ id) => Boolean(model.sources.get(id)?.computer);
+  const ordinary = [...boxes].filter(([id]) => !isComputer(id)).map(([, box]) => box);
   const picked = () => [...boxes.keys()].filter((id) => boxes.get(id).checked);
   const hint =
     "No room has these sources, so accounts that are limited to rooms cannot use them. " +
     "To offer one in some rooms only, open it under Devices.";
   const group = checkGroup(
     "Make available in all rooms",
-    labelled("All of them", all),
-    ...[...boxes].map(([id, box]) => labelled(sourceName(id), box)),
+    labelled(ordinary.length < boxes.size ? "All except computers" : "All of them", all),
+    ...[...boxes].map(([id, box]) => labelled(sourceName(id) + (isComputer(id) ? " (computer)" : ""), box)),
   );
   group.addEventListener("change", (/** @type {Event} */ { target }) => {
-    boxes.forEach((box) => (box.checked = target === all ? all.checked : box.checked));
-    all.checked = picked().length === boxes.size;
+    ordinary.forEach((box) => (box.checked = target === all ? all.checked : box.checked));
+    all.checked = ordinary.length > 0 && ordinary.every((box) => box.checked);
   });
   openDialog("Offer sources", [make("p", "quiet", hint), group], "Save", () =>
     picked().length > 0

@@ -265,6 +265,9 @@ static void add_source(json_t *view, const struct yk_rights *rights, const struc
         json_object_set(view, "content", json_true());
     }
     json_object_set(view, "everywhere", json_boolean(yk_is_everywhere(control, device)));
+    if (yk_is_computer_or_desktop(control, device)) {
+        json_object_set(view, "computer", json_true());
+    }
     json_object_update_new(view,
                            json_pack("{s:O?, s:O?}", "colour", json_object_get(settings, "colour"),
                                      "arrival", json_object_get(settings, "arrival")));

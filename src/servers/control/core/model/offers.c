@@ -3,7 +3,7 @@
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/desks.h"
 
-static bool is_computer_or_desktop(struct yk_control *control, const struct yk_device *source)
+bool yk_is_computer_or_desktop(struct yk_control *control, const struct yk_device *source)
 {
     if (source->role != YK_ROLE_PRODUCER || source->kind != YK_KIND_HDMI ||
         source->private_input == YK_PRIVATE_LAPTOP ||
@@ -20,7 +20,7 @@ bool yk_is_everywhere(struct yk_control *control, const struct yk_device *source
     if (yk_flag_of(source->settings, "was_in_room")) {
         return false;
     }
-    if (is_computer_or_desktop(control, source)) {
+    if (yk_is_computer_or_desktop(control, source)) {
         return is_chosen && yk_flag_of(source->settings, "for_computer");
     }
     return is_chosen || source->is_open_by_default;
@@ -32,7 +32,7 @@ void yk_offer_everywhere(struct yk_control *control, const struct yk_device *sou
     json_object_del(settings, "was_in_room");
     json_object_set(settings, "everywhere", json_true());
     json_object_set(settings, "for_computer",
-                    json_boolean(is_computer_or_desktop(control, source)));
+                    json_boolean(yk_is_computer_or_desktop(control, source)));
 }
 
 void yk_offer_withdraw(json_t *settings)

@@ -7,6 +7,7 @@
 
 #include "control/core/model/devices.h"
 
+bool yk_is_computer_or_desktop(struct yk_control *control, const struct yk_device *source);
 /* True when all rooms offer the source. */
 bool yk_is_everywhere(struct yk_control *control, const struct yk_device *source);
 
