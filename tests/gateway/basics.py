@@ -19,7 +19,7 @@ def test_a_browser_plays_switches_and_closes(lab):
     case.true(all(map(seal_of, sources)), "the sources are encrypted by default")
     patio.switch("red")
     with viewer.Chromium(lab, lab.host("tablet")) as tablet:
-        tablet.open(f"{patio.screen.link[:-4]} {patio.screen.link[-4:]}")  # typed with a space
+        tablet.open(f"{patio.screen.link[:-4]} {patio.screen.link[-4:]}/")  # typed with a space and a slash
         wait_moving(tablet, "red")
         patio.wait_active(MUTED)
         tablet.keys("Enter")

@@ -17,7 +17,7 @@ async function renewTicket(options) {
   }
   const offer = new Uint8Array(await response.arrayBuffer());
   const nonce = offer.subarray(nacl.box.publicKeyLength);
-  const code = new TextEncoder().encode(location.hash.slice(1));
+  const code = new TextEncoder().encode(location.hash.slice(1).split("/")[0]);
 
   sharedKey = nacl.box.before(offer.subarray(0, nacl.box.publicKeyLength), pageKeys.secretKey);
   ticket = toHex(joinBytes([pageKeys.publicKey, nonce, nacl.box.after(code, nonce, sharedKey)]));
