@@ -352,8 +352,11 @@ static bool fit_change(struct host *host, struct yk_draft *draft, const struct y
     if (is_encrypted == is_file_encrypted(host, draft->before)) {
         return true;
     }
+    if (!(is_encrypted ? check_encrypted(host, false) : check_plain(host))) {
+        return false;
+    }
     yk_usb_host_warn_plain(draft);
-    return is_encrypted ? check_encrypted(host, false) : check_plain(host);
+    return true;
 }
 
 bool yk_usb_host_fit(struct yk_draft *draft, const struct yk_options *options,
