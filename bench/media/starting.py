@@ -13,7 +13,6 @@ from media import viewing
 from media.display import SMALL, Display
 from media.studio import Studio
 from media.summary import median
-from stick import Stick
 
 STARTS_PER_ROUND = 3
 PAUSE_S = (0.7, 1.0)  # the last picture stands still, and no text covers it yet
@@ -60,10 +59,11 @@ def restarts(
 
 def measure_yoke(settings: dict[str, object], count: int) -> list[float]:
     with Studio(SMALL) as studio:
-        stick: Stick = viewing.small_stick(studio)
+        stick = viewing.small_stick(studio)
         source = studio.add_source(stick.host, {"size": str(SMALL), **settings}, env=stick.env)
         display = studio.add_screen(True)
         studio.request("pair", display.name, source.id)
+        assert source.process is not None
         return restarts(studio, display, source.process, lambda: source.start(wait=False, env=stick.env).process, count)
 
 
