@@ -16,7 +16,9 @@ CONTROL_MUTANTS = [
         "every-room-is-allowed", "model/rights.c", "rights->rooms == NULL || yk_list_has(rights->rooms, room)", "true"
     ),
     Mutant("every-source-is-offered", "model/rights.c", "is_offered_in(rights, screen->room, source)", "true"),
-    Mutant("every-computer-is-offered", "model/offers.c", "if (is_computer_or_desktop(control, source))", "if (false)"),
+    Mutant(
+        "every-computer-is-offered", "model/offers.c", "if (yk_is_computer_or_desktop(control, source))", "if (false)"
+    ),
     Mutant("every-new-source-is-offered", "model/offers.c", "is_chosen || source->is_open_by_default", "true"),
     Mutant(
         "every-preset-is-visible", "model/rights.c", "rights->rooms == NULL || is_within(rights, salvo, true)", "true"
