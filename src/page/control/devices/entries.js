@@ -33,18 +33,6 @@ const isUnnamed = (device) => device.name === device.id;
 /** @param {Device} device */
 const addressOf = (device) => plain(device.device ?? device.system ?? device.host ?? "");
 
-/**
- * The names of the rooms that can show a source, or null for all.
- * @param {Device} source
- * @returns {string[] | null}
- */
-const roomsOffering = (source) =>
-  source.everywhere
-    ? null
-    : idsOf(
-        inOrder(model.rooms).filter((/** @type {{sources?: string[]}} */ room) => room.sources?.includes(source.id)),
-      );
-
 /** @param {string[] | null} rooms */
 const offeredText = (rooms) => (rooms ? fewText(rooms.map(nameText)) || "No room" : "All rooms");
 

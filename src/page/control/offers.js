@@ -8,6 +8,18 @@ const AVAILABILITY_HINTS = {
 };
 
 /**
+ * The names of the rooms that can show a source, or null for all.
+ * @param {Device} source
+ * @returns {string[] | null}
+ */
+const roomsOffering = (source) =>
+  source.everywhere
+    ? null
+    : idsOf(
+        inOrder(model.rooms).filter((/** @type {{sources?: string[]}} */ room) => room.sources?.includes(source.id)),
+      );
+
+/**
  * Unlike an edit of a room, this works before the server has heard the sources.
  * @param {string[]} ids
  * @param {string | null} room null: all
