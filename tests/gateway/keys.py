@@ -75,7 +75,9 @@ def a_fallback_plays_after_a_restart_and_a_key_rotation(patio, tablet):
 @in_browsers(viewer.Chromium)
 def a_source_plays_after_a_restart_that_the_screen_does_not_hear(patio, tablet):
     source = patio.image("red")
-    patio.watch(tablet, "red")
+    patio.switch("red")
+    patio.open(tablet)
+    tablet.wait_colour("red")
     source.kill()
     repaint(patio, "blue")
     source.start(env=Clock(patio.lab, "local-time", 7200).env)
