@@ -168,7 +168,13 @@ def test_a_computers_form_asks_for_its_room(lab):
         admin.does(SUBMIT, answer="Done Added")
         equal(rooms_of(venue, computer), (["Office"], False), "a source that has a room")
 
-        add_the_keyboard_again(admin, box, computer, before=lambda: venue.control.offer(computer))
+        def offer_the_card():
+            source = "model.sources.get(arguments[0])"
+            admin.wait("an ordinary source", lambda: admin.run(f"return !{source}.computer", computer))
+            venue.control.offer(computer)
+            admin.wait("its offer", lambda: admin.run(f"return {source}.everywhere", computer))
+
+        add_the_keyboard_again(admin, box, computer, before=offer_the_card)
         admin.wait_text("dialog[open]", "Available only to accounts")
         admin.does(SUBMIT, answer="Done Added")
         venue.control.wait_heard(f"{computer}-input")

@@ -186,7 +186,8 @@ def test_no_screen_is_dark_beyond_its_own_restart_or_that_of_its_source(lab):
         site.wait_moving()
         site.tv_agent.wait_status("several notices", lambda status: status["self"]["stream"]["datagrams_per_s"])
         tv = site.tv_agent.wait_state("active")["self"]
-        equal((tv["faults"], tv["stream"]["lost_packets"]), ([], 0), "the old TV's faults and loss")
+        faults = set(tv["faults"]) - {"sound-no-device"}  # its host has no sound card
+        equal((faults, tv["stream"]["lost_packets"]), (set(), 0), "the old TV's faults and loss")
         equal((site.tv_agent.status()["version"], site.tv_agent.lives), (RELEASE, 1), "the TV's version and starts")
     site.box.cut_power()
 
