@@ -35,14 +35,14 @@ def listing(host, path):
     return set(host.run(["ls", "-A", path]).split()) - {"filler"}
 
 
-def each_disk(host, path, attempt, *words):
-    """On every such disk `attempt` is refused with 73, in one line, and leaves nothing."""
+def each_disk(host, path, attempt, *words, notes=()):
+    """On every such disk `attempt` is refused with 73, in one line beside its `notes`, and leaves nothing."""
     path.mkdir(exist_ok=True)
     for disk in DISKS:
         cause = disk(host, path)
         done = attempt()
-        case.refused(done, 73, path, cause, *words)
-        equal(done.err.count("\n") - done.err.count("not checked against the site"), 1, f"lines of {done.err!r}")
+        case.refused(done, 73, path, cause, *words, *notes)
+        equal(done.err.count("\n"), 1 + len(notes), f"lines of {done.err!r}")
         equal(listing(host, path), set(), f"what is left on a disk {disk.__name__}")
         host.run(["umount", path])
 
@@ -54,7 +54,8 @@ def test_a_key_is_made_whole_or_not_at_all(lab):
 
 def test_a_state_is_commissioned_whole_or_not_at_all(lab):
     made = case.offline(lab)
-    each_disk(made.host, made.state_dir, lambda: case.run_agent(made, "--commission"), made.state_file)
+    each_disk(made.host, made.state_dir, lambda: case.run_agent(made, "--commission"), made.state_file,
+              notes=["not checked against the site"])
 
 
 def test_a_recording_is_begun_or_refused_at_once(lab):
