@@ -190,8 +190,8 @@ def test_a_recording_another_source_and_a_forged_notice_stay_off_the_screen(lab)
     case.true("decrypting with" not in screen.decoder.process.log(), screen.decoder.process.log())
 
 
-def start_copy(lab, original, group):
-    copy = Menu(lab, "copy", group, "blue", node_id=original.agent.id)
+def start_copy(lab, original, group, **members):
+    copy = Menu(lab, "copy", group, "blue", node_id=original.agent.id, **members)
     shutil.copy(original.state_file, copy.state_file)
     return copy.start()
 
@@ -219,6 +219,15 @@ def test_a_copy_of_the_source_is_shown_only_after_the_original(lab):
     menu.agent.kill()
     screen.eye.wait("blue")
     screen.decoder.wait_state("active")
+
+
+def test_a_copy_of_a_plain_source_is_shown_only_after_the_original(lab):
+    menu = Menu(lab, "menu", RED, encrypt=False).start()
+    screen = add_screen(lab, "tv", menu)
+    since = time.monotonic()
+    expect_original_stays(screen, start_copy(lab, menu, RED, encrypt=False), since)
+    menu.agent.kill()
+    screen.eye.wait("blue")
 
 
 def test_a_copy_of_the_fallback_on_another_group_is_shown_only_after_the_original(lab):
