@@ -33,7 +33,7 @@ def open_the_replacement(admin: Person, old: BoxHost) -> None:
     admin.wait_text("dialog[open]", "The files that were uploaded to Menu are lost")
     admin.press("Use a new box")
     admin.wait_text(".adoption[open]", "The files that were uploaded to Menu are lost")
-    admin.wait_text(".adoption[open]", "You may have to enter them again for Door, Sky")
+    true("Logins" not in admin.text(".adoption[open]"), "the logins return")
 
 
 def replace_the_box(admin: Person, old: BoxHost, spare: BoxHost) -> None:
@@ -52,7 +52,7 @@ def replace_the_box(admin: Person, old: BoxHost, spare: BoxHost) -> None:
     admin.resize(SIZES[0])
     write(admin, "#adopt-code", spare.code)
     write(admin, "#adopt-address", spare.host.address, "Enter")
-    for task in ("Enter login", "Upload files", "Connect its capture card to this box"):
+    for task in ("Camera or stream Restored.", "Upload files", "Connect its capture card to this box"):
         admin.wait_text(".heirs", task)
     admin.press("Close")
 

@@ -1,7 +1,9 @@
 """An owner who has only HTTPS, and continues a site of boxes."""
 
+import contextlib
 import http.client
 import json
+import sqlite3
 import ssl
 import time
 from collections.abc import Callable
@@ -9,6 +11,7 @@ from collections.abc import Callable
 from api import Client
 from box_host import FAKE_ENCODER, BoxHost
 from case import equal, true
+from control import Control
 from lab import DEADLINE_S, Lab, wait_for
 
 PASSWORD = "correct horse battery"
@@ -26,6 +29,14 @@ def destroy(box: BoxHost) -> None:
 
 def site_key(box: BoxHost) -> bytes:
     return (box.etc / "site.psk").read_bytes().strip()
+
+
+def forget_logins(control: Control) -> None:
+    """Restarts the server with a database that lacks them, as a plain backup or one of 0.10.0 does."""
+    control.process.end()
+    with contextlib.closing(sqlite3.connect(control.database)) as database, database:
+        database.execute("DELETE FROM records WHERE kind = 'logins'")
+    control.start().devices()
 
 
 def wait_heirs(call: Callable[..., dict], box: BoxHost) -> None:

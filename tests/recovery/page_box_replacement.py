@@ -2,6 +2,7 @@
 
 from box_host import FAKE_ENCODER, BoxHost
 from content import choose_files
+from continuing import forget_logins
 from fake_encoder import JPEG
 from lab import wait_for
 from networks import keep
@@ -34,6 +35,7 @@ def test_the_page_lists_what_returns_and_asks_for_the_rest(lab):
     patio = control.call("POST", f"/boxes/{old.id}/nodes", {"type": "browser_screen", "name": "Patio"})["node"]
     old.cut_power()
     control.wait_heard(old.id, menu, door, patio, heard=False)
+    forget_logins(control)
     with venue.page("admin") as admin:
         admin.tab("devices/" + patio)  # the new box must replace the old one, and not just this screen
         admin.activate("Replace")

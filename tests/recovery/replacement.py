@@ -15,7 +15,7 @@ from avahi import start_bus
 from box_host import CARD, FAKE_ENCODER, BoxHost
 from box_sources import boot_as_copy, plug_in_hardware
 from case import equal, exits, true
-from continuing import Owner, destroy, wait_heirs
+from continuing import Owner, destroy, forget_logins, wait_heirs
 from control import Control
 from fake_encoder import JPEG
 from lab import DEADLINE_S, wait_for
@@ -68,6 +68,9 @@ class Site:
 
     def wait_saved(self, node, is_saved=bool):
         wait_for(f"the export of {node}", lambda: is_saved(self.stored("box_nodes").get(node, {}).get("export", {})))
+
+    def logins(self):
+        return self.stored("logins").get("nodes", {})
 
     def switch_off(self, box):
         box.cut_power()
@@ -137,12 +140,12 @@ def test_a_new_box_gets_the_sources_their_places_and_the_names_of_lost_files(lab
     site.switch_off(bar)
 
     site.adopt(spare, replaces=bar.id)
-    equal(site.settled(spare), {"Bar TV": ("restored", "password"), "Menu": ("restored", None)}, "the report")
+    equal(site.settled(spare), {"Bar TV": ("restored", None), "Menu": ("restored", None)}, "the report")
     door, menu.id = heir(door, spare), heir(menu.id, spare)
     equal(set(site.control.devices()), {spare.id, door, menu.id}, "the devices")
     equal(
         {key: driver(spare, door)[key] for key in ("source", "size", "encrypt")},
-        {"source": f"{CAMERA}/door", "size": "640x360", "encrypt": True},
+        {"source": "rtsp://Planted1:Planted2@127.0.0.1:8554/door", "size": "640x360", "encrypt": True},
         "the camera",
     )
     equal(
@@ -171,16 +174,12 @@ def test_a_new_box_gets_the_sources_their_places_and_the_names_of_lost_files(lab
     wait_for("the new box has the zone", lambda: menu.listing()["time_zone"])
     site.wait_saved(menu.id, lambda export: listed(export) == ["a.jpg", "<b>.jpg", "c.jpg", "new.jpg"])
     equal(menu.call("DELETE", f"/files/{files['<b>.jpg']}")["lost"], [], "a lost file that is given up")
-    site.call("PUT", f"/boxes/{spare.id}/nodes/{door}", {"user": "Planted1", "password": "Planted2"})
     equal(
         site.call("GET", "/state")["boxes"]["replacements"],
         [{"box": spare.id, "restored": 2, "running": 0, "open": 0}],
         "the summary",
     )
     equal(site.call("DELETE", f"/boxes/{spare.id}/replacement")["nodes"], [], "the cleared list")
-    true(
-        not any(b"Planted" in file.read_bytes() for file in site.control.folder.iterdir()), "the database has no login"
-    )
 
 
 def test_every_type_of_node_returns_or_says_what_it_lacks(lab):
@@ -209,6 +208,7 @@ def test_every_type_of_node_returns_or_says_what_it_lacks(lab):
     site.wait_saved("yard", lambda export: export.get("url"))
     site.switch_off(bar)
     site.control.wait_heard("yard", "lectern", heard=False)
+    forget_logins(site.control)
 
     site.adopt(spare, replaces=bar.id)
     restored, failed = ("restored", None), ("failed", None)
@@ -267,9 +267,6 @@ def test_every_type_of_node_returns_or_says_what_it_lacks(lab):
         [driver(spare, heir(computer, spare)).get(member) for member in ("size", "frame_rate", "max_pixels")],
         [None, 59.94, 3840 * 2160],
         "the computer's format",
-    )
-    true(
-        not any(b"Planted" in file.read_bytes() for file in site.control.folder.iterdir()), "the database has no secret"
     )
 
 
@@ -358,6 +355,7 @@ def test_it_continues_after_power_cuts_and_on_a_second_replacement(lab):
     site.wait_saved(menu.id, listed)
     site.call("PUT", "/salvos/Open", {"lines": [{"screen": bar.id, "source": token}]})
     site.switch_off(bar)
+    forget_logins(site.control)
     is_cut = threading.Event()
 
     def cut(line):

@@ -67,7 +67,7 @@ const deviceDialogs = (() => {
   }
 
   /**
-   * What only its box has, so that no replacement gets it; or "". The page does not know which sources have a login.
+   * What its replacement does not get; or "". Logins return only with a whole box.
    * @param {Device} [gone]
    */
   function lossText(gone) {
@@ -81,7 +81,7 @@ const deviceDialogs = (() => {
     );
     const [uploads, inputs] = [true, false].map((hasFiles) =>
       sources
-        .filter(({ content }) => Boolean(content) === hasFiles)
+        .filter(({ id, content }) => Boolean(content) === hasFiles && (hasFiles || id === gone.id))
         .map((source) => deviceName(source))
         .sort(natural)
         .join(", "),

@@ -1,6 +1,6 @@
 /* export.h - describes the nodes for the control server's database, and makes a node from such a
- * description of another box (docs/reference/box-replacement.md). An admin can read that database,
- * so an export has no secrets. */
+ * description of another box (docs/reference/box-replacement.md). Admins see an export's `nodes`,
+ * so its secrets are in `logins`. */
 #pragma once
 
 #include "box/link/request.h"

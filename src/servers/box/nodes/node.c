@@ -101,6 +101,8 @@ static void show_display(struct yk_box_node *node, const json_t *document)
     show(node, "power_input", copy(display, "input"));
     show(node, "power_id", copy(display, "id"));
     show(node, "has_power_password", json_boolean(json_object_get(display, "password_file")));
+    yk_append(node->password_file, sizeof node->password_file, "", "%s",
+              yk_box_text_of(display, "password_file"));
 }
 
 static enum yk_box_node_type read_screen(struct yk_box_node *node, const json_t *document)

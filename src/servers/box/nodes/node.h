@@ -1,6 +1,8 @@
 /* node.h - reads the nodes of this host from their files. */
 #pragma once
 
+#include <limits.h>
+
 #include "box/link/arguments.h"
 #include "box/link/form.def"
 #include "media/encoder_settings.h"
@@ -28,6 +30,7 @@ struct yk_box_node {
     char source[YK_URL_MAX]; /* "driver.source", which may hold secrets */
     struct yk_encoder_settings input; /* as its file has them; zeroed if it has no encoder */
     struct yk_igmp_media multicast;   /* if its port is set, `source` is an external stream's URL */
+    char password_file[PATH_MAX];     /* of its display, or "" */
 };
 
 /* `field` is the index of a row of YK_BOX_FIELDS. */

@@ -3,6 +3,7 @@
 #include "box/link/form.def"
 #include "control/core/boxes/box_queue.h"
 #include "control/core/model/box_nodes.h"
+#include "control/core/model/logins.h"
 
 #define INHERITED(name, type, min, max, types, try, add, change, spare, ...) (spare) ? #name : "",
 
@@ -25,6 +26,7 @@ json_t *yk_box_spare_settings(const struct yk_control *control, const char *gone
             json_object_set(arguments, fields[i], value);
         }
     }
+    json_object_update(arguments, yk_logins_of(control, gone, export));
     return arguments;
 }
 

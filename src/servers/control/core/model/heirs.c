@@ -2,7 +2,10 @@
 
 #include "diagnosis/desk.h"
 
-static const char *const states[] = {"queued", "added", "restored", "failed"};
+/* Records and the API have a waiting heir as a queued one that needs this. */
+#define UPDATE "update"
+
+static const char *const states[] = {"queued", "added", "restored", "failed", "queued"};
 
 bool yk_heir_read(struct yk_heir *heir, const struct yk_control *control, const char *former)
 {
@@ -19,6 +22,10 @@ bool yk_heir_read(struct yk_heir *heir, const struct yk_control *control, const 
     while (heir->state < YK_HEIR_FAILED &&
            !yk_text_is(states[heir->state], yk_text_of(record, "state"))) {
         heir->state++;
+    }
+    if (yk_text_is(heir->needs, UPDATE)) {
+        heir->state = heir->state == YK_HEIR_QUEUED ? YK_HEIR_WAITING : heir->state;
+        heir->needs = nullptr;
     }
 
     bool is_handed_over = heir->state == YK_HEIR_RESTORED || yk_text_is(heir->id, heir->box);
@@ -46,14 +53,15 @@ json_t *yk_heir_write(const struct yk_heir *heir)
 {
     return json_pack("{s:s, s:s, s:s, s:s, s:o?, s:s?, s:O*, s:O*}", "box", heir->box, "id",
                      heir->id, "type", heir->type, "state", states[heir->state], "cause",
-                     heir->cause != NULL ? yk_text_value(heir->cause) : NULL, "needs", heir->needs,
-                     "export", heir->export, "who", heir->who);
+                     heir->cause != NULL ? yk_text_value(heir->cause) : NULL, "needs",
+                     heir->state == YK_HEIR_WAITING ? UPDATE : heir->needs, "export", heir->export,
+                     "who", heir->who);
 }
 
 void yk_heir_set(struct yk_control *control, struct yk_heir *heir, enum yk_heir_state state,
                  const char *cause)
 {
-    control->has_work_for_boxes |= state == YK_HEIR_QUEUED && heir->state != YK_HEIR_QUEUED;
+    control->has_work_for_boxes |= state == YK_HEIR_QUEUED && !yk_heir_is_pending(heir);
     heir->state = state;
     heir->cause = cause;
     json_object_set_new(yk_records(control, YK_HEIRS), heir->former, yk_heir_write(heir));

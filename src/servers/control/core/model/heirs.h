@@ -14,7 +14,8 @@ enum yk_heir_state {
     YK_HEIR_QUEUED,   /* the new box is to add it */
     YK_HEIR_ADDED,    /* it takes the former device's place once it is heard */
     YK_HEIR_RESTORED, /* it has done so */
-    YK_HEIR_FAILED    /* until an admin tries again */
+    YK_HEIR_FAILED,   /* until an admin tries again */
+    YK_HEIR_WAITING   /* like a queued one, but the box needs an update first */
 };
 
 /* The pointers are borrowed from the record. The heir of a screen's settings has the box's ID. */
@@ -22,11 +23,16 @@ struct yk_heir {
     const char *former, *box, *id, *type;
     enum yk_heir_state state;
     const char *cause; /* why it has failed, or is still queued; may be NULL */
-    const char
-        *needs;     /* a field that the owner has yet to supply, "update" (of the box), or NULL */
-    json_t *export; /* only of a screen, whose record in box_nodes is gone */
+    const char *needs; /* a field that the owner has yet to supply, or NULL */
+    json_t *export;    /* only of a screen, whose record in box_nodes is gone */
     json_t *who;
 };
+
+/* True if the box has yet to be asked for it. */
+static inline bool yk_heir_is_pending(const struct yk_heir *heir)
+{
+    return heir->state == YK_HEIR_QUEUED || heir->state == YK_HEIR_WAITING;
+}
 
 /* False if there is none, or its box or device was removed. */
 bool yk_heir_read(struct yk_heir *heir, const struct yk_control *control, const char *former);
