@@ -93,8 +93,10 @@ const uint8_t *yk_peer_host(const struct yk_peer *peer)
 const uint8_t *yk_peer_twin_host(const struct yk_peer *peer)
 {
     const struct yk_source *source = &peer->source;
+    const uint8_t *first = source->is_two ? source->hosts[0] : peer->traits.address.ip;
+    const uint8_t *second = source->is_two ? source->hosts[1] : peer->twin.address.ip;
 
-    return source->hosts[memcmp(source->hosts[1], yk_peer_host(peer), 4) != 0];
+    return memcmp(second, yk_peer_host(peer), 4) != 0 ? second : first;
 }
 
 bool yk_peer_is_other_host(const struct yk_peer *peer, const struct yk_ann *ann)

@@ -30,6 +30,7 @@ enum yk_presence {
 struct yk_twin {
     yk_time at;
     uint64_t media; /* their yk_slice_hash; 0: there is no twin */
+    struct yk_host_address address;
 };
 
 struct yk_peer {
@@ -83,7 +84,7 @@ struct yk_place yk_peer_place(const struct yk_peer *peer);
 bool yk_peer_is_silenced(const struct yk_peer *peer);
 /* The four bytes of the peer's own address, never its relay's; zero: not known. */
 const uint8_t *yk_peer_host(const struct yk_peer *peer);
-/* The same for the second node with its ID, if `source.is_two`. */
+/* The same for the second node with its ID, if `source.is_two` or it has a `twin`. */
 const uint8_t *yk_peer_twin_host(const struct yk_peer *peer);
 /* True if this announcement of the peer's ID states another host than the last accepted one did. */
 bool yk_peer_is_other_host(const struct yk_peer *peer, const struct yk_ann *ann);

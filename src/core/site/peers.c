@@ -262,7 +262,8 @@ void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const
     change->former = peer->state;
     change->has_returned = !change->is_new && peer->presence != YK_PRESENCE_LIVE;
     if (peer->presence != YK_PRESENCE_GONE && yk_peer_is_other_host(peer, ann)) {
-        peer->twin = (struct yk_twin){peer->last_ann, yk_slice_hash(yk_peer_text(peer).media)};
+        peer->twin = (struct yk_twin){peer->last_ann, yk_slice_hash(yk_peer_text(peer).media),
+                                      peer->traits.address};
     }
     set_presence(peers, peer, YK_PRESENCE_LIVE);
     yk_table_touch(&peers->table, peer);
@@ -301,7 +302,8 @@ bool yk_peers_note_source(struct yk_peers *peers, const struct yk_frame *frame, 
     }
     if (drop == YK_DROP_STALE && frame->type == YK_TYPE_ANN &&
         yk_peer_is_other_host(peer, &frame->as.ann)) {
-        peer->twin = (struct yk_twin){now, yk_slice_hash(frame->as.ann.media)};
+        peer->twin =
+            (struct yk_twin){now, yk_slice_hash(frame->as.ann.media), frame->as.ann.traits.address};
     }
     before = count_of(peer);
     has_two_senders = yk_source_note(&peer->source, frame, drop, from, now);

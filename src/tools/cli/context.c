@@ -129,9 +129,6 @@ static size_t read_batch(struct yk_context *context, void *owner,
         struct yk_received_frame received;
 
         yk_observer_receive(context->observer, datagram->bytes, datagram->from, now, &received);
-        if (context->tap != NULL) {
-            context->tap(context->tap_owner, &received);
-        }
         if (received.verdict != YK_DROP_NONE ||
             yk_id_equal(&received.frame.origin, &context->observer->site.self)) {
             continue;

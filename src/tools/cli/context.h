@@ -26,9 +26,6 @@ struct yk_context {
     bool is_isolated;   /* the cause of this host's isolation has been printed */
     /* This user may not read the host's files, and nothing shows yet that the site is open. */
     bool may_need_root;
-    /* Gets every datagram, also one that was dropped; may be NULL. */
-    void (*tap)(void *owner, const struct yk_received_frame *received);
-    void *tap_owner;
 };
 
 /* Reads the configuration and the key; opens no socket yet. Prints a warning on standard error
