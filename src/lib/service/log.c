@@ -11,6 +11,7 @@
 
 #include "base/clock.h"
 #include "base/escape.h"
+#include "core/wire/body_hash.h"
 
 static struct {
     enum yk_log_level level;
@@ -129,12 +130,7 @@ static void write_lost(void)
 /* FNV-1a hash of at most `most` bytes of a text; never 0. */
 static uint64_t key_of(const char *text, size_t most)
 {
-    uint64_t hash = UINT64_C(14695981039346656037);
-
-    for (size_t i = 0; i < most && text[i] != 0; i++) {
-        hash = (hash ^ (uint8_t)text[i]) * UINT64_C(1099511628211);
-    }
-    return hash | 1;
+    return yk_slice_hash((struct yk_slice){(const uint8_t *)text, strnlen(text, most)}) | 1;
 }
 
 static bool is_wanted(const struct yk_log_source *source, enum yk_log_level level)

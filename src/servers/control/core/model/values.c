@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/utf8.h"
+#include "core/wire/body_hash.h"
 
 void *yk_allocate(size_t size)
 {
@@ -51,12 +52,7 @@ bool yk_text_is(const char *a, const char *b)
 
 json_int_t yk_checksum(json_int_t before, struct yk_slice bytes)
 {
-    uint64_t sum = (uint64_t)before + 1;
-
-    for (size_t i = 0; i < bytes.size; i++) {
-        sum = (sum ^ bytes.data[i]) * UINT64_C(0x100000001b3); /* FNV-1a */
-    }
-    return (json_int_t)(sum >> 1 | 1);
+    return (json_int_t)(yk_hash_add((uint64_t)before + 1, bytes) >> 1 | 1);
 }
 
 const char *yk_hex(char *out, const uint8_t *bytes, size_t size)
