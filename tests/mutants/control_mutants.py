@@ -17,9 +17,12 @@ CONTROL_MUTANTS = [
     ),
     Mutant("every-source-is-offered", "model/rights.c", "is_offered_in(rights, screen->room, source)", "true"),
     Mutant(
-        "every-computer-is-offered", "model/offers.c", "if (yk_is_computer_or_desktop(control, source))", "if (false)"
+        "every-computer-is-offered",
+        "model/offers.c",
+        ">= yk_offered_everywhere(control, source)",
+        "> YK_OFFERED_IN_ITS_ROOMS",
     ),
-    Mutant("every-new-source-is-offered", "model/offers.c", "is_chosen || source->is_open_by_default", "true"),
+    Mutant("every-new-source-is-offered", "model/offers.c", "|| source->is_open_by_default", "|| true"),
     Mutant(
         "every-preset-is-visible", "model/rights.c", "rights->rooms == NULL || is_within(rights, salvo, true)", "true"
     ),

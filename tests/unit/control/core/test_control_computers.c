@@ -7,6 +7,7 @@
 /* Anna has only the Bar. */
 #define OFFERED() STATE("anna", "sources", "id", "keys news pc sat")
 #define WITHHELD() STATE("anna", "sources", "id", "keys news sat")
+#define EVERYWHERE(id) "{'id':'" id "','role':'source','everywhere':true}"
 
 enum way { INPUT_PORT, LINKED_PORT, DESKTOP, WAYS };
 
@@ -101,6 +102,42 @@ START_TEST(a_room_gets_a_new_source_only_from_an_admin)
         CALL("root PUT /sources/pc {'everywhere':true}", "ok");
         CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc saved");
     }
+}
+END_TEST
+
+START_TEST(one_call_offers_sources_in_all_rooms)
+{
+    trace_open();
+    forget_pc();
+    make_computer(INPUT_PORT);
+    CALL("root PUT /rooms/Deck {'create':true,'sources':['news','sat']}", "ok");
+    CALL("root PUT /devices {'devices':[" EVERYWHERE("news") "," EVERYWHERE("?") "]}",
+         "400 syntax");
+    STATE("anna", "sources", "id", "keys");
+    CALL("root PUT /devices {'devices':[" EVERYWHERE("news") "," EVERYWHERE("pc") "," EVERYWHERE(
+             "sat") "]}",
+         "ok");
+    bar_power("pc", true);
+    SETTLE();
+    OFFERED();
+}
+END_TEST
+
+static bool is_withheld(const char *id)
+{
+    const uint64_t ticket =
+        bar_call("root PUT /devices {'dry':true,'devices':[{'id':'%s','role':'source'}]}", id);
+
+    return json_is_true(json_object_get(bar_wait(ticket), "withheld"));
+}
+
+START_TEST(a_dry_run_says_whether_limited_accounts_lack_a_source)
+{
+    trace_open();
+    CALL("root PUT /rooms/Bar {'sources':['sat']}", "ok");
+    CALL("root PUT /sources/pc {'everywhere':false}", "ok");
+    ck_assert(is_withheld("pc") && is_withheld("unheard"));
+    ck_assert(!is_withheld("sat") && !is_withheld("news"));
 }
 END_TEST
 
@@ -364,6 +401,8 @@ int main(void)
 {
     const TTest *tests[] = {
         a_room_gets_a_new_source_only_from_an_admin,
+        one_call_offers_sources_in_all_rooms,
+        a_dry_run_says_whether_limited_accounts_lack_a_source,
         a_stored_source_stays_offered_and_so_does_its_successor,
         a_stored_computer_stays_offered,
         all_rooms_lapses_until_an_admin_chooses_it_again,

@@ -233,18 +233,6 @@ static bool set_name(struct yk_call *call, const struct yk_device *device, const
     return true;
 }
 
-static void set_everywhere(struct yk_call *call, const struct yk_device *source, bool is_chosen)
-{
-    json_t *settings = yk_call_edit(call, "settings", yk_device_id(source));
-
-    if (is_chosen) {
-        yk_hand_over_rooms(call, source, NULL); /* it leaves its rooms */
-        yk_offer_everywhere(call->control, source, settings);
-    } else {
-        yk_offer_withdraw(settings);
-    }
-}
-
 static bool set_member(struct yk_call *call, const struct yk_device *device, const char *member,
                        json_t *value)
 {
@@ -254,7 +242,12 @@ static bool set_member(struct yk_call *call, const struct yk_device *device, con
         return set_number(call, device, value);
     }
     if (yk_text_is(member, "everywhere")) {
-        set_everywhere(call, device, json_is_true(value));
+        if (json_is_true(value)) {
+            yk_choose_all_rooms(call, device);
+        } else {
+            yk_offered_set(yk_call_edit(call, "settings", yk_device_id(device)),
+                           YK_OFFERED_IN_ITS_ROOMS);
+        }
         return true;
     }
     if (yk_text_is(member, "follows") || yk_text_is(member, "belongs")) {

@@ -1,6 +1,11 @@
 #include "control/core/model/device_status.h"
 
 #include "control/core/model/device_place.h"
+#include "control/core/model/laptops.h"
+#include "control/core/model/offers.h"
+#include "diagnosis/media.h"
+
+#define REVIEW_INTERVAL (100 * YK_MS)
 
 static bool asks_for_source(const struct yk_control *control, const struct yk_asked *asked)
 {
@@ -127,5 +132,113 @@ void yk_device_note_place(struct yk_control *control, struct yk_device *device,
     if (place.network != device->place.network || place.is_confined != device->place.is_confined) {
         device->place = place;
         yk_device_changed(control, device);
+    }
+}
+
+/* ---- what the nodes announce */
+
+/* True when the fault has changed. */
+static bool review_fault(struct yk_control *control, struct yk_device *device)
+{
+    const struct yk_peers *peers = &control->observer.site.peers;
+    const struct yk_peer *peer = yk_peers_find(peers, &device->entry.id);
+    enum yk_fault fault = peer != NULL ? yk_verdict_of(peers, peer).fault : device->fault;
+
+    if (fault == device->fault) {
+        return false;
+    }
+    device->fault = fault;
+    device->fault_since = control->now;
+    return true;
+}
+
+static void review_input(struct yk_control *control, struct yk_device *device)
+{
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
+
+    if (device->kind == YK_KIND_USB && peer != NULL && peer->has_media &&
+        device->is_input != yk_media_is_input(yk_peer_text(peer).media)) {
+        device->is_input = !device->is_input;
+        control->has_input_source |= device->is_input;
+        yk_device_changed(control, device);
+    }
+}
+
+/* Only a running encoder tells a Laptop source from a desktop, so one that starts or has failed
+ * stays what it was. */
+static enum yk_private_input private_input_of(const struct yk_control *control,
+                                              const struct yk_device *device,
+                                              const struct yk_peer *peer)
+{
+    if (peer->role != YK_ROLE_PRODUCER || !peer->traits.is_private) {
+        return YK_PRIVATE_NONE;
+    }
+    if (yk_is_laptop(control, device) ||
+        (device->private_input == YK_PRIVATE_LAPTOP && peer->state != YK_STATE_ACTIVE)) {
+        return YK_PRIVATE_LAPTOP;
+    }
+    return YK_PRIVATE_DESKTOP;
+}
+
+static void review_private_input(struct yk_control *control, struct yk_device *device)
+{
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
+
+    if (peer == NULL || peer->presence != YK_PRESENCE_LIVE) {
+        return;
+    }
+
+    enum yk_private_input before = device->private_input;
+
+    device->private_input = private_input_of(control, device, peer);
+    if (device->private_input == before) {
+        return;
+    }
+    yk_device_changed(control, device);
+    if (before == YK_PRIVATE_DESKTOP) {
+        yk_offer_leave_desktop(control, device);
+    }
+}
+
+void yk_device_heard_change(struct yk_control *control, const struct yk_id *id)
+{
+    struct yk_device *device = yk_table_find(&control->devices, id);
+
+    if (device != NULL) {
+        review_fault(control, device);
+        review_input(control, device);
+        review_private_input(control, device);
+    }
+    control->has_stale_faults = true;
+    yk_record_show(control, "devices", id->text);
+}
+
+void yk_devices_review(struct yk_control *control)
+{
+    if (!control->has_stale_faults || !yk_control_is_due(control, control->faults_review_at)) {
+        return;
+    }
+    control->has_stale_faults = false;
+    control->faults_review_at = control->now + REVIEW_INTERVAL;
+    for (struct yk_device *at = yk_table_oldest(&control->devices); at != NULL;
+         at = yk_table_next(&control->devices, at)) {
+        if (review_fault(control, at)) {
+            yk_record_show(control, "devices", yk_device_id(at));
+        }
+    }
+}
+
+void yk_control_observed(struct yk_control *control)
+{
+    for (size_t i = 0; i < control->observer.change_count; i++) {
+        struct yk_change *change = yk_allocate(sizeof *change);
+
+        *change = control->observer.changes[i];
+        yk_control_emit(control, YK_CONTROL_OBSERVED, NULL)->change = change;
+        /* To the observer, a device that returns after a day is new. */
+        if (change->kind == YK_CHANGE_LOST || change->kind == YK_CHANGE_NODE_GONE ||
+            change->kind == YK_CHANGE_RETURNED || change->kind == YK_CHANGE_NODE_NEW) {
+            yk_device_heard_change(control, &change->id);
+        }
     }
 }

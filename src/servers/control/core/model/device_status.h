@@ -28,3 +28,10 @@ void yk_device_note_place(struct yk_control *control, struct yk_device *device,
                           const struct yk_peer *peer);
 /* True while a change of the source's channel waits for its result. */
 bool yk_device_is_tuning(const struct yk_control *control, const struct yk_device *source);
+/* Notes that a node has announced something else, or has come or gone. */
+void yk_device_heard_change(struct yk_control *control, const struct yk_id *id);
+/* Updates `fault` of all devices, since a change of one node can alter the verdicts on others. One
+ * pass covers all changes of a short time. To be called in each step. */
+void yk_devices_review(struct yk_control *control);
+/* Passes on the changes that the last call of the observer has reported. */
+void yk_control_observed(struct yk_control *control);

@@ -13,45 +13,57 @@ bool yk_is_computer_or_desktop(struct yk_control *control, const struct yk_devic
     return source->private_input == YK_PRIVATE_DESKTOP || yk_is_computer(control, source);
 }
 
+enum yk_offered yk_offered_of(const struct yk_device *source)
+{
+    if (yk_flag_of(source->settings, "was_in_room") ||
+        !(yk_flag_of(source->settings, "everywhere") || source->is_open_by_default)) {
+        return YK_OFFERED_IN_ITS_ROOMS;
+    }
+    return yk_flag_of(source->settings, "for_computer") ? YK_OFFERED_AS_COMPUTER
+                                                        : YK_OFFERED_UNLESS_COMPUTER;
+}
+
+void yk_offered_set(json_t *settings, enum yk_offered offered)
+{
+    json_object_set(settings, "was_in_room", json_boolean(offered == YK_OFFERED_IN_ITS_ROOMS));
+    json_object_set(settings, "everywhere", json_boolean(offered != YK_OFFERED_IN_ITS_ROOMS));
+    json_object_set(settings, "for_computer", json_boolean(offered == YK_OFFERED_AS_COMPUTER));
+}
+
+enum yk_offered yk_offered_everywhere(struct yk_control *control, const struct yk_device *source)
+{
+    return yk_is_computer_or_desktop(control, source) ? YK_OFFERED_AS_COMPUTER
+                                                      : YK_OFFERED_UNLESS_COMPUTER;
+}
+
 bool yk_is_everywhere(struct yk_control *control, const struct yk_device *source)
 {
-    bool is_chosen = yk_flag_of(source->settings, "everywhere");
-
-    if (yk_flag_of(source->settings, "was_in_room")) {
-        return false;
-    }
-    if (yk_is_computer_or_desktop(control, source)) {
-        return is_chosen && yk_flag_of(source->settings, "for_computer");
-    }
-    return is_chosen || source->is_open_by_default;
+    return yk_offered_of(source) >= yk_offered_everywhere(control, source);
 }
 
-void yk_offer_everywhere(struct yk_control *control, const struct yk_device *source,
-                         json_t *settings)
+bool yk_has_limited_account(const struct yk_control *control)
 {
-    json_object_del(settings, "was_in_room");
-    json_object_set(settings, "everywhere", json_true());
-    json_object_set(settings, "for_computer",
-                    json_boolean(yk_is_computer_or_desktop(control, source)));
+    const char *name;
+    json_t *account;
+
+    json_object_foreach (yk_records(control, "accounts"), name, account) {
+        if (json_is_array(json_object_get(account, "rooms"))) {
+            return true;
+        }
+    }
+    return false;
 }
 
-void yk_offer_withdraw(json_t *settings)
-{
-    json_object_set(settings, "was_in_room", json_true());
-    json_object_del(settings, "everywhere");
-    json_object_del(settings, "for_computer");
-}
-
-/* Returns the source's settings, which are saved soon. A job may still hold the former record. */
-static json_t *edit_settings(struct yk_control *control, struct yk_device *source)
+/* For a change that no call makes. A job may still hold the former record. */
+static void save(struct yk_control *control, struct yk_device *source, enum yk_offered offered)
 {
     json_t *settings =
         source->settings != nullptr ? json_deep_copy(source->settings) : json_object();
 
+    yk_offered_set(settings, offered);
     json_object_set_new(yk_records(control, "settings"), yk_device_id(source), settings);
     source->settings = settings;
     yk_record_save(control, "settings", yk_device_id(source));
-    return settings;
 }
 
 void yk_offers_loaded(struct yk_control *control)
@@ -60,23 +72,20 @@ void yk_offers_loaded(struct yk_control *control)
          at = yk_table_next(&control->devices, at)) {
         if (yk_flag_of(at->settings, "everywhere") && !yk_flag_of(at->settings, "was_in_room") &&
             json_object_get(at->settings, "for_computer") == nullptr) {
-            yk_offer_everywhere(control, at, edit_settings(control, at));
+            save(control, at, yk_offered_everywhere(control, at));
         }
     }
 }
 
-void yk_offer_review(struct yk_control *control, struct yk_device *source)
+void yk_offer_leave_desktop(struct yk_control *control, struct yk_device *source)
 {
-    bool was_desktop = source->has_left_desktop;
-
-    source->has_left_desktop = false;
-    if (!was_desktop || !yk_is_everywhere(control, source)) {
+    if (!yk_is_everywhere(control, source)) {
         return;
     }
     /* A Laptop source counts as a desktop while it starts, so it keeps its rooms. */
-    if (yk_flag_of(source->settings, "for_computer")) {
-        yk_offer_everywhere(control, source, edit_settings(control, source));
+    if (yk_offered_of(source) == YK_OFFERED_AS_COMPUTER) {
+        save(control, source, yk_offered_everywhere(control, source));
     } else if (source->private_input != YK_PRIVATE_LAPTOP) {
-        yk_offer_withdraw(edit_settings(control, source));
+        save(control, source, YK_OFFERED_IN_ITS_ROOMS);
     }
 }

@@ -1,25 +1,27 @@
-/* offers.h - whether all rooms offer a source (docs/reference/switching.md#sources-without-a-room).
- *
- * Three members of its settings decide: `everywhere` is an admin's choice of all rooms,
- * `for_computer` says whether the source was a computer or a desktop at that choice, and
- * `was_in_room` overrides both. */
+/* offers.h - whether all rooms offer a source (docs/reference/switching.md#sources-without-a-room). */
 #pragma once
 
 #include "control/core/model/devices.h"
 
+/* Each includes the previous one. A desktop counts as a computer. */
+enum yk_offered {
+    YK_OFFERED_IN_ITS_ROOMS,    /* only in those that list it */
+    YK_OFFERED_UNLESS_COMPUTER, /* in all rooms, until it becomes a computer */
+    YK_OFFERED_AS_COMPUTER,     /* in all rooms, by a choice that was made for a computer */
+};
+
 bool yk_is_computer_or_desktop(struct yk_control *control, const struct yk_device *source);
+enum yk_offered yk_offered_of(const struct yk_device *source);
+/* Edits a copy of a source's settings. */
+void yk_offered_set(json_t *settings, enum yk_offered offered);
+/* The choice of all rooms for what the source is now. */
+enum yk_offered yk_offered_everywhere(struct yk_control *control, const struct yk_device *source);
 /* True when all rooms offer the source. */
 bool yk_is_everywhere(struct yk_control *control, const struct yk_device *source);
+/* True when an account is limited to rooms, and so gets only the sources that are offered. */
+bool yk_has_limited_account(const struct yk_control *control);
 
-/* These edit a copy of a source's settings. */
-/* Chooses all rooms for what the source is now. */
-void yk_offer_everywhere(struct yk_control *control, const struct yk_device *source,
-                         json_t *settings);
-/* Limits the source to the rooms that list it. */
-void yk_offer_withdraw(json_t *settings);
-
-/* Adds `for_computer` to the choices that 0.10.0 has stored. */
+/* Completes the choices that 0.10.0 has stored. */
 void yk_offers_loaded(struct yk_control *control);
-/* To be called after an announcement: a choice that has lapsed for a desktop does not return when
- * the source stops being one. */
-void yk_offer_review(struct yk_control *control, struct yk_device *source);
+/* To be called when a source has stopped being a desktop: a choice that has lapsed does not return. */
+void yk_offer_leave_desktop(struct yk_control *control, struct yk_device *source);

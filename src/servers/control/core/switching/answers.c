@@ -6,7 +6,6 @@
 #include "control/core/model/desks.h"
 #include "control/core/model/device_status.h"
 #include "control/core/model/notes.h"
-#include "control/core/model/offers.h"
 #include "control/core/model/outages.h"
 #include "control/core/model/tiles.h"
 #include "control/core/switching/colours.h"
@@ -428,7 +427,6 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
         device->is_heard = true;
         yk_desk_show_computer(control, device);
         yk_device_heard_change(control, &peer->entry.id);
-        yk_offer_review(control, device);
     }
 }
 
@@ -445,7 +443,6 @@ static void on_announcement(struct yk_control *control, const struct yk_peer *pe
     if (device != NULL && device->announced != checksum) {
         device->announced = checksum;
         yk_device_heard_change(control, &peer->entry.id);
-        yk_offer_review(control, device);
     }
 }
 

@@ -14,6 +14,8 @@ bool yk_hand_over(struct yk_call *call, const struct yk_device *gone,
 void yk_keep_computer_withheld(struct yk_call *call, const struct yk_device *port);
 /* Only puts `successor`, an ID or NULL, in the place of `gone` in all rooms. */
 void yk_hand_over_rooms(struct yk_call *call, const struct yk_device *gone, const char *successor);
+/* Takes the source out of its rooms, and offers it in all. */
+void yk_choose_all_rooms(struct yk_call *call, const struct yk_device *source);
 /* Switches the call's `lines`, once its changes count. */
 void yk_hand_over_finish(struct yk_call *call);
 
