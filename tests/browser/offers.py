@@ -54,8 +54,18 @@ def add_a_third_satellite_box(admin):
     admin.does(SUBMIT, answer="Added Satellite 3 to all rooms.")
 
 
+def restore_kept_uploads(admin, box):
+    (box.media / f"{box.id}-kept0000").mkdir()  # as a moved disk leaves them
+    admin.tab("devices/" + box.id)
+    admin.wait_text(".box-panel", "Restore")
+    admin.press("Restore")
+    write(admin, field("name"), "Menu")
+    choose(admin, "Terrace", field("room"))
+    admin.does(SUBMIT, answer="Added Menu to Terrace.")
+
+
 def test_a_form_asks_where_a_source_is_available_once_a_tablet_exists(lab):
-    venue, _ = open_bar(lab)
+    venue, box = open_bar(lab)
     with venue.page("admin") as admin:
         admin.tab("devices")
         add(admin, "Test pattern")
@@ -64,6 +74,7 @@ def test_a_form_asks_where_a_source_is_available_once_a_tablet_exists(lab):
         admin.does(SUBMIT, answer="Added Early")
 
         sources = add_tablet(venue)
+        admin.wait("the news of the tablet", lambda: admin.run("return model.site.limited_accounts"))
         add_a_third_satellite_box(admin)
         add_pattern(admin, "Outside", "Terrace", "Added Outside to Terrace.")
         add_pattern(admin, "Inside", "Bar", "Added Inside to Bar.")
@@ -77,6 +88,9 @@ def test_a_form_asks_where_a_source_is_available_once_a_tablet_exists(lab):
             add(admin, kind)
             admin.wait_text("dialog[open]", "Available in")
             admin.keys("Escape")
+
+        restore_kept_uploads(admin, box)
+        true("Menu" in sources(), sources())
 
 
 def test_a_new_computer_can_be_offered_to_all_rooms(lab):

@@ -7,7 +7,7 @@ const QUIET_MS = 200; // a switch after such a pause is drawn at once: somebody 
 const model = {
   status: "connecting", // "live", "lost", "signed-out"
   me: null,
-  site: { name: "", time_zone: "", schedule_time_zone: "", wait_for_screen: false, fixed: [] },
+  site: { name: "", time_zone: "", schedule_time_zone: "", wait_for_screen: false, limited_accounts: false, fixed: [] },
   notes: [],
   surfaces: [],
   screens: new Map(),

@@ -11,6 +11,22 @@
  * @typedef {Pick<DeviceField, "create" | "update">} DeviceControl
  */
 
+/**
+ * Tells an admin why a tablet lacks the source.
+ * @param {Device} source
+ */
+function availabilityNote(source) {
+  const rooms = roomsOffering(source);
+  if (rooms === null || model.rooms.size === 0 || source.desk_part) {
+    return "";
+  }
+  if (rooms.length > 0) {
+    return "Screens and tablets of other rooms do not get it.";
+  }
+  const cause = source.computer ? "It shows a computer. " : "";
+  return cause + "Tablets and other accounts that are limited to rooms do not get it until you choose rooms here.";
+}
+
 /** @type {Record<DeviceEntry["table"] | "boxes", {main: DeviceField[], title: string, advanced: DeviceField[]}>} */
 const DEVICE_FIELDS = (() => {
   /** @type {Choices} */
