@@ -268,6 +268,8 @@ def test_adding_a_source_without_a_room_says_who_cannot_use_it(lab: Lab) -> None
     control.call("PUT", "/accounts/tablet", {"role": "staff", "rooms": ["Bar"]})
     note = "note: accounts limited to rooms cannot use {} until you offer it in the Devices tab"
     equal(add("film", 3), [note.format("film")], "without a room")
+    as_json = server.succeed("add", "appliance", "golf", "--host", rack.encoder(channel=7).address, "--json")
+    true(note.format("golf") in as_json.err, f"with --json: {as_json.err}")
     equal(add("quiz", 4, "--room", "Bar"), [], "with a room")
     equal(notes(server.succeed("add", "appliance", "tv", "--host", rack.decoder().address)), [], "a screen")
     sheet = f"id,host\nmusic,{rack.encoder(channel=5).address}\n"

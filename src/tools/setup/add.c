@@ -19,6 +19,7 @@
 #include "setup/desk.h"
 #include "setup/desk_options.h"
 #include "setup/node_file.h"
+#include "setup/offer_note.h"
 #include "setup/own_size.h"
 #include "setup/placement.h"
 #include "setup/power.h"
@@ -446,7 +447,6 @@ static bool report(const struct adding *adding, const struct new_node *node)
                            adding->pairing.producer.size > 0) == YK_EXIT_OK;
 }
 
-/* A box runs this command with --json, and must not wait for the server that is waiting for it. */
 static void explain_missing_room(const struct adding *adding)
 {
     const struct yk_draft *draft = &adding->node.draft;
@@ -454,17 +454,11 @@ static void explain_missing_room(const struct adding *adding)
     bool is_source =
         adding->node.config.site.role == YK_ROLE_PRODUCER && draft->kind != YK_ADD_DESK;
     const char *id = is_computer ? draft->video_id.text : draft->id;
-    struct yk_placements placements;
 
-    if (!(is_computer || is_source) || draft->room[0] != '\0' || adding->options->json ||
-        yk_plan_begins_site(&adding->plan)) {
-        return;
+    if ((is_computer || is_source) && draft->room[0] == '\0' &&
+        !yk_plan_begins_site(&adding->plan)) {
+        yk_offer_note_print(json_pack("[{s:s, s:s}]", "id", id, "role", "source"), id);
     }
-    yk_placements_open(&placements);
-    if (!yk_placements_offer(&placements, id)) {
-        yk_placements_explain_unoffered(&placements, id);
-    }
-    yk_placements_free(&placements);
 }
 
 static int finish(struct adding *adding)

@@ -11,6 +11,7 @@
 #include "setup/import_plan.h"
 #include "setup/import_retune.h"
 #include "setup/memory.h"
+#include "setup/offer_note.h"
 #include "setup/placement.h"
 #include "setup/setup.h"
 #include "setup/sheet_text.h"
@@ -352,18 +353,23 @@ static void report_placements(const struct yk_import *import,
     }
 }
 
-static void explain_missing_rooms(const struct yk_import *import,
-                                  const struct yk_placements *placements)
+static void explain_missing_rooms(const struct yk_import *import)
 {
+    json_t *sources = json_array();
+
     for (size_t i = 0; i < import->roster.count; i++) {
         const struct yk_import_item *item = &import->items[i];
 
         if (item->role == YK_ROLE_PRODUCER && item->place == YK_IMPORT_NEW &&
-            item->row->room[0] == '\0' && !yk_placements_offer(placements, item->row->id.text)) {
-            yk_placements_explain_unoffered(placements, "a new transmitter");
-            return;
+            item->row->room[0] == '\0') {
+            json_array_append_new(
+                sources, json_pack("{s:s, s:s}", "id", item->row->id.text, "role", "source"));
         }
     }
+    if (json_array_size(sources) > 0 && !yk_plan_begins_site(&import->plan)) {
+        yk_offer_note_print(json_incref(sources), "a new transmitter");
+    }
+    json_decref(sources);
 }
 
 static void print_next(const struct yk_import *import)
@@ -406,9 +412,7 @@ static int run_import(struct yk_import *import, struct yk_placements *placements
         }
     }
     report_placements(import, placements);
-    if (!yk_plan_begins_site(&import->plan)) {
-        explain_missing_rooms(import, placements);
-    }
+    explain_missing_rooms(import);
     return YK_EXIT_OK;
 }
 

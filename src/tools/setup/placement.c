@@ -230,51 +230,6 @@ void yk_placements_preview(const struct yk_placements *placements)
     }
 }
 
-/* ---- sources without a room */
-
-static bool has_limited_account(void)
-{
-    json_t *response = yk_client_ask("GET", "/accounts", NULL, &(struct yk_refusal){});
-    const json_t *account;
-    bool is_found = false;
-    size_t i;
-
-    json_array_foreach (json_object_get(response, "accounts"), i, account) {
-        is_found = is_found || json_is_array(json_object_get(account, "rooms"));
-    }
-    json_decref(response);
-    return is_found;
-}
-
-bool yk_placements_offer(const struct yk_placements *placements, const char *id)
-{
-    const struct yk_placement source = {.id = id, .role = YK_ROLE_PRODUCER};
-    bool is_offered =
-        json_is_true(json_object_get(find_device(placements, id, source.role), "everywhere"));
-    const json_t *room;
-    size_t i;
-
-    json_array_foreach (json_object_get(placements->state, "rooms"), i, room) {
-        is_offered = is_offered || is_member(room, &source);
-    }
-    return is_offered;
-}
-
-void yk_placements_explain_unoffered(const struct yk_placements *placements, const char *source)
-{
-    if (placements->state == NULL) {
-        yk_print(
-            stdout,
-            "note: if the site has accounts limited to rooms, offer %s to them in the Devices tab",
-            source);
-    } else if (has_limited_account()) {
-        yk_print(
-            stdout,
-            "note: accounts limited to rooms cannot use %s until you offer it in the Devices tab",
-            source);
-    }
-}
-
 /* ---- the option --room */
 
 bool yk_placements_check_room(struct yk_placements *placements, const struct yk_config *node,

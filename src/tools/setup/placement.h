@@ -48,11 +48,6 @@ const char *yk_placements_name_of(const struct yk_placements *placements, const 
 /* Changes members of one screen or source on the server, and owns `body`. */
 bool yk_placement_put(const char *id, enum yk_role role, json_t *body, struct yk_refusal *why);
 
-/* True when the server offers this source in a room, or in all. */
-bool yk_placements_offer(const struct yk_placements *placements, const char *id);
-/* Prints who cannot use `source`, which has no room, unless the server has no such account. */
-void yk_placements_explain_unoffered(const struct yk_placements *placements, const char *source);
-
 /* Opens and checks `placements` for the --room of one node, unless `room` is "". */
 bool yk_placements_check_room(struct yk_placements *placements, const struct yk_config *node,
                               const char *room, struct yk_refusal *why);

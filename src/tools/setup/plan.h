@@ -38,6 +38,7 @@ struct yk_step {
 struct yk_plan {
     struct yk_site_file site;
     size_t count, done;
+    bool has_key;     /* the nodes that it commissions have a site key */
     bool must_finish; /* signals are ignored, because a change can no longer be undone */
     struct yk_step *steps;
 };

@@ -144,6 +144,7 @@ struct yk_context *yk_survey_open(json_t *document, struct yk_plan *plan,
         yk_context_close(context);
         return NULL;
     }
+    plan->has_key = !context->access.open || yk_plan_begins_site(plan);
     warn_of_wifi(&context->access.network);
     return context;
 }
