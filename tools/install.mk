@@ -44,7 +44,7 @@ install-agent-programs: agent-programs
 
 install-programs: programs install-agent-programs
 	$(Q)install $(SETUP_PROGRAMS) '$(DESTDIR)$(LIBEXECDIR)'
-	$(Q)$(if $(MODULES),install -m 644 $(MODULES) '$(DESTDIR)$(LIBEXECDIR)')
+	$(Q)$(if $(MODULES),install -m 644 $(filter-out %/yoke-tar.so,$(MODULES)) '$(DESTDIR)$(LIBEXECDIR)')
 
 install-screen: programs $(BUILD)/yoke-player.so
 	$(Q)install -d '$(DESTDIR)$(LIBEXECDIR)' '$(DESTDIR)$(UNITDIR)'
@@ -59,6 +59,7 @@ install-screen: programs $(BUILD)/yoke-player.so
 
 install-control: programs
 	$(Q)install -D $(BUILD)/yoke-control '$(DESTDIR)$(LIBEXECDIR)/yoke-control'
+	$(Q)install -m 644 $(BUILD)/yoke-tar.so '$(DESTDIR)$(LIBEXECDIR)'
 	$(Q)install -D -m 644 -t '$(DESTDIR)$(UNITDIR)' $(CONTROL_UNITS)
 	$(Q)cd '$(DESTDIR)$(UNITDIR)' && sed -i 's,/usr/bin/yoke,$(BINDIR)/yoke,' $(notdir $(CONTROL_UNITS))
 	$(Q)install -D -m 644 systemd/sysusers-control.conf '$(DESTDIR)$(SYSUSERSDIR)/yoke-control.conf'

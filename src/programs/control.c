@@ -16,7 +16,9 @@
 #include "control/core/control.h"
 #include "control/core/model/values.h"
 #include "control/database/store.h"
+#include "control/local.h"
 #include "control/loop.h"
+#include "control/restore/on_host.h"
 #include "control/restore/restore.h"
 #include "control/start/start.h"
 #include "control/web.h"
@@ -129,6 +131,22 @@ static bool change_certificate(const struct yk_web_config *web, const struct yk_
     return good;
 }
 
+static bool act(const struct yk_control_config *config, const struct yk_options *options,
+                struct yk_refusal *why)
+{
+    if (options->backup != NULL) {
+        return yk_store_back_up(config->database, options->backup, why);
+    }
+    if (options->restore_from != NULL) {
+        return yk_local_keep_stopped(why) &&
+               yk_restore_on_host(config->database, options->restore_from, why);
+    }
+    if (options->make_certificate || options->renew_certificate || options->new_authority) {
+        return change_certificate(&config->web, options, why);
+    }
+    return serve(config, why);
+}
+
 static int run(const struct yk_options *options)
 {
     static struct yk_control_config config; /* too large for the stack */
@@ -136,13 +154,14 @@ static int run(const struct yk_options *options)
     int makes = options->make_certificate + options->renew_certificate + options->new_authority;
     bool good;
 
-    if ((options->backup != NULL) + options->link + makes + options->starts + options->restores >
+    if ((options->backup != NULL) + (options->restore_from != NULL) + options->link + makes +
+                options->starts + options->restores >
             1 ||
         (options->keep_authority && !options->renew_certificate) ||
         (options->starts ? options->config != NULL : options->web_listen != NULL)) {
         return yk_client_usage(
-            "no options, --start [--listen ADDR:PORT], --backup FILE, --link, --make-certificate, "
-            "--renew-certificate [--keep-authority], --new-authority");
+            "no options, --start [--listen ADDR:PORT], --backup FILE, --restore-from FILE, --link, "
+            "--make-certificate, --renew-certificate [--keep-authority], --new-authority");
     }
     if (options->restores) {
         yk_restore_serve(stdin, stdout);
@@ -153,10 +172,7 @@ static int run(const struct yk_options *options)
     }
     good = options->starts ? yk_control_start(options->web_listen, yk_build_time, &why)
                            : yk_control_config_load(&config, options->config, &why) &&
-                                 (options->backup != NULL
-                                      ? yk_store_back_up(config.database, options->backup, &why)
-                                  : makes > 0 ? change_certificate(&config.web, options, &why)
-                                              : serve(&config, &why));
+                                 act(&config, options, &why);
     json_decref(config.document);
     if (!good) {
         warn(why.text);

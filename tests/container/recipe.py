@@ -7,6 +7,7 @@ import tarfile
 
 import agent
 import api
+import backup_file
 import case
 import manual
 from case import equal, refused, true
@@ -20,10 +21,10 @@ PASSWORD = "correct horse battery"  # noqa: S105
 
 
 def follow(engine: Engine, heading: str, pasted: str = "") -> str:
-    """Types each command by itself, so that only `join` gets what is pasted."""
+    """Types each command by itself, so that only `join` and the restore get what is pasted."""
     (block,) = manual.blocks(PAGE, heading)
     commands = re.split(r"(?<![|\\])\n", block.replace("10.0.9.5", engine.host.address).strip())
-    return [engine.run(line, pasted if line.endswith(" join") else "") for line in commands][-1]
+    return [engine.run(line, pasted if line.endswith((" join", "/backup.tar")) else "") for line in commands][-1]
 
 
 def sign_in(tablet: Host, engine: Engine, authority: str, link: str) -> api.Client:
@@ -121,12 +122,13 @@ def test_the_server_switches_shows_previews_and_outlives_its_containers(lab: Lab
     wait_preview(anna)
     equal(anna.call("GET", "/salvos/Open")["lines"], [{"screen": "tv", "source": "pattern"}], "the preset")
 
-    engine.file("backup.db").write_bytes(anna.call("POST", "/backup", {"password": PASSWORD}))
+    engine.file("backup.tar").write_bytes(backup_file.download(anna, PASSWORD)[0].data)
+    engine.file("backup.tar").chmod(0o644)
     engine.run("docker compose stop")
     equal(engine.run("docker inspect -f '{{.State.ExitCode}}' $(docker ps -aq)").split(), ["0", "0"], "the stop")
     engine.run("docker compose down --volumes")
     engine.file("zone.env").unlink()
-    follow(engine, "Restore")
+    follow(engine, "Restore", PASSWORD)
     wait_preview(anna)
     equal(anna.call("GET", "/state")["site"]["schedule_time_zone"], "America/Chicago", "the time zone")
     engine.run("docker compose down")

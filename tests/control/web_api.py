@@ -107,6 +107,9 @@ def go_well_and_badly(control, boss):
     password = {"password": "the owner's own"}
     owner = Client(control.host).sign_in(name="owner", **password)
     true(owner.call("POST", "/backup", password).startswith(b"SQLite"), "a backup")
+    archive = owner.call("POST", "/archive", password)["path"]
+    for path in (archive, f"{archive}/progress"):
+        owner.call("GET", path)
     owner.call("PUT", "/recovery-code", {"code": owner.call("POST", "/recovery-code", password)["code"]})
     true("line 1, column 18: extra comma" in boss.call("POST", "/switch", '{"screens": ["a",]}', 400)["text"], "place and cause")
 

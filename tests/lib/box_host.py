@@ -25,7 +25,16 @@ from lab import BUILD, Lab, Process
 
 PORT = 9757
 NOTICE_UNIT = "yoke-box-notice.service"
-PROGRAMS = ("yoke", "yoke-add", "yoke-agent", "yoke-box", "yoke-control", "yoke-directv.so", "yoke-http.so")
+PROGRAMS = (
+    "yoke",
+    "yoke-add",
+    "yoke-agent",
+    "yoke-box",
+    "yoke-control",
+    "yoke-directv.so",
+    "yoke-http.so",
+    "yoke-tar.so",
+)
 PROGRAMS_IF_BUILT = (
     "yoke-change",
     "yoke-report",

@@ -291,9 +291,9 @@ static void print_help(const struct yk_verb *verb)
     while ((option = yk_option_next(verb, option)) != NULL) {
         char left[32];
 
-        snprintf(left, sizeof left, "%s %s", option->name,
+        snprintf(left, sizeof left, "%s%s%s", option->name, option->value_name != NULL ? " " : "",
                  option->value_name != NULL ? option->value_name : "");
-        printf("  %-19s %s\n", left, option->help);
+        printf("  %-18s  %s\n", left, option->help);
     }
     printf("\nExit status:\n%s", verb->exit_statuses);
 }

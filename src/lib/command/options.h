@@ -141,7 +141,7 @@ struct yk_options {
     bool no_service, test_power, video_wall, analog_volume, preview, encrypt, browser, renew_link;
 
     /* control, and the verbs that call it; NULL and 0: not given */
-    const char *backup, *to, *reason, *screen, *search, *since, *rooms;
+    const char *backup, *restore_from, *to, *reason, *screen, *search, *since, *rooms;
     bool off, previous, split, list, records, with_settings, with_channels, remove, end, follow;
     bool starts, restores, link, make_certificate, renew_certificate, new_authority, keep_authority,
         password, token;

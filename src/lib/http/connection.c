@@ -146,10 +146,10 @@ void connection_completed(void *owner, struct MHD_Connection *mhd, void **slot,
     struct connection *connection = *slot;
 
     (void)mhd;
-    (void)code;
     if (connection == NULL || connection->phase == IDLE) {
         return;
     }
+    connection->request.is_sent = code == MHD_REQUEST_TERMINATED_COMPLETED_OK;
     if (content->end != NULL) {
         content->end(content->owner, &connection->request);
     }

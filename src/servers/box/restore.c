@@ -96,31 +96,12 @@ static bool examine(const struct yk_box_state *state, const struct yk_box_reques
     return error == NULL || yk_refuse(why, YK_EXIT_NO, "%s", reply->error);
 }
 
-/* The database that was there is kept. None of these calls follows a link. */
 static bool install(struct yk_refusal *why)
 {
-    char kept[sizeof YK_RESTORE_DATABASE + 32];
-    unsigned number = 0;
-
-    if (!yk_file_is_there(YK_RESTORE_STAGED)) {
-        return true;
-    }
-    do {
-        snprintf(kept, sizeof kept, YK_RESTORE_DATABASE ".replaced-%u", ++number);
-    } while (yk_file_is_there(kept));
-
-    bool good = link(YK_RESTORE_DATABASE, kept) == 0 || errno == ENOENT;
-
-    yk_append(kept, sizeof kept, "", "-journal");
-    good = good && (rename(YK_RESTORE_DATABASE "-journal", kept) == 0 || errno == ENOENT) &&
-           rename(YK_RESTORE_STAGED, YK_RESTORE_DATABASE) == 0;
-    if (!good) {
-        return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
-                         "The box cannot install the backup: %s. Use another box.",
-                         strerror(errno));
-    }
-    sync();
-    return true;
+    return !yk_file_is_there(YK_RESTORE_STAGED) ||
+           yk_restore_install(YK_RESTORE_DATABASE, (char[YK_RESTORE_PATH_SIZE]){}) ||
+           yk_refuse(why, YK_EXIT_CANNOT_MAKE,
+                     "The box cannot install the backup: %s. Use another box.", strerror(errno));
 }
 
 /* The database comes before the key: without its owner, the box's code alone would open the site. */

@@ -58,6 +58,20 @@ static bool make_folder(void)
                : errno == EEXIST;
 }
 
+static bool acquire_lock(int fd, struct yk_refusal *why)
+{
+    return flock(fd, LOCK_EX | LOCK_NB) == 0 ||
+           yk_refuse(why, YK_EXIT_NOT_YET,
+                     "a control server is already running on this host; stop it first");
+}
+
+bool yk_local_keep_stopped(struct yk_refusal *why)
+{
+    int fd = open(LOCK, O_RDONLY | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC); /* stays open */
+
+    return fd < 0 || acquire_lock(fd, why);
+}
+
 static int listen_alone(struct yk_refusal *why)
 {
     const struct sockaddr_un address = {.sun_family = AF_UNIX, .sun_path = YK_CONTROL_SOCKET};
@@ -70,9 +84,7 @@ static int listen_alone(struct yk_refusal *why)
     if (fd < 0) {
         return refuse(LOCK, why);
     }
-    if (flock(fd, LOCK_EX | LOCK_NB) != 0) {
-        yk_refuse(why, YK_EXIT_NOT_YET,
-                  "a control server is already running on this host; stop it first");
+    if (!acquire_lock(fd, why)) {
         return -1;
     }
     unlink(YK_RESTORE_DAMAGE_MARK);

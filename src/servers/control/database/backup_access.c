@@ -16,17 +16,19 @@
 #define APPLICATION_ID_OFFSET 68 /* in SQLite's file header; big-endian */
 
 /* The folder's owner could put a link there to what only root may read. The configuration's owner
- * could use a link further up to become that user, which gains nothing only if it is the server's.
- * False and errno if the path cannot be reached. */
-static bool act_as_owner(const char *path)
+ * could use a link further up to become that user, which gains nothing only if it is the server's. */
+bool yk_backup_access_as_owner(const char *path)
 {
     char folder[PATH_MAX];
     struct stat of_folder, of_file;
     uid_t first;
 
     if (!yk_file_directory(path, folder, sizeof folder) || !yk_path_owner(folder, &first) ||
-        stat(folder, &of_folder) != 0 || lstat(path, &of_file) != 0) {
+        stat(folder, &of_folder) != 0) {
         return false;
+    }
+    if (lstat(path, &of_file) != 0) {
+        of_file = of_folder;
     }
 
     const struct passwd *server = getpwnam("yoke-control");
@@ -67,7 +69,7 @@ struct yk_sql_session yk_backup_access_begin(struct yk_store *store, struct yk_r
     struct yk_sql_session session = {.store = store, .why = why, .is_good = true};
     uint32_t id = 0;
 
-    if (!act_as_owner(store->path) || !read_application_id(store->path, &id)) {
+    if (!yk_backup_access_as_owner(store->path) || !read_application_id(store->path, &id)) {
         yk_sql_refuse(
             &session, strerror(errno),
             errno == ENOENT

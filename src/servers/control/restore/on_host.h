@@ -1,0 +1,9 @@
+/* on_host.h - `yoke control --restore-from FILE`: replaces the database of a host that has a shell. */
+#pragma once
+
+#include "base/refusal.h"
+
+/* `file` is a downloaded backup or a plain database. The server must be stopped. Asks for the secret
+ * on standard input if it needs one, and prints what it has done. */
+[[nodiscard]] bool yk_restore_on_host(const char *database, const char *file,
+                                      struct yk_refusal *why);
