@@ -104,9 +104,9 @@ clients-test: ## test: generate a TypeScript client from the OpenAPI document, a
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/clients/node_modules
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/clients/run $(TESTS)
 
-RECOVERY_ENCODER = $(if $(if $(TESTS),$(filter page_laptop% page_key%,$(TESTS)),all),encoder)
+RECOVERY_ENCODER = $(if $(if $(TESTS),$(filter page_laptop% page_key% page_backup%,$(TESTS)),all),encoder)
 recovery-test: ## test: break sites of boxes, and recover them without a shell
-	$(Q)tools/deps control-test browser $(RECOVERY_ENCODER)
+	$(Q)tools/deps control-test browser $(RECOVERY_ENCODER) $(if $(if $(TESTS),$(filter page_backup%,$(TESTS)),all),firefox)
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(TEST_PRELOADS) $(if $(if $(TESTS),$(filter page_% drill%,$(TESTS)),all),$(BUILD)/browser/node_modules) \
 	    $(if $(if $(TESTS),$(filter browser_screens%,$(TESTS)),all),$(BUILD)/yoke-gateway) $(RECOVERY_ENCODER:%=$(BUILD)/yoke-%)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/recovery/run $(TESTS)

@@ -1,8 +1,7 @@
 """The parts Alerts and Backup of Settings."""
 
-import contextlib
-import sqlite3
-
+from backup_file import BackupFile
+from backup_page import saved_backup
 from case import equal, true
 from lab import wait_for
 from networks import keep
@@ -114,7 +113,6 @@ def test_a_fixed_destination_is_shown_and_a_backup_asks_for_the_password(lab):
         admin.press("Download")
         admin.wait_text("dialog", "The password is incorrect")
         fill(admin, Your_password=PASSWORD)
-        admin.does("Download", answer="Backup ready")
-        (file,) = wait_for("the file", lambda: list(downloads.glob("control-backup-*.db")))
-        with contextlib.closing(sqlite3.connect(file)) as backup:
-            equal(backup.execute("SELECT key FROM records WHERE kind = 'rooms'").fetchall(), [("Bar",)], "the rooms")
+        admin.does("Download", answer="Backup sent")
+        backup = BackupFile(saved_backup(downloads).read_bytes())
+        equal(list(backup.members), ["contents.json", "control.db.sealed"], "the backup of a site without boxes")

@@ -99,7 +99,7 @@ def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
 
         admin.activate("Factory reset")
         admin.wait_text("dialog", "This box runs the control server")
-        admin.wait_text("dialog", "No backup has the uploaded files")
+        admin.wait_text("dialog", "To keep the uploaded files, first press Download backup")
         equal(
             admin.run("return document.querySelector('dialog[open] form').checkValidity()"),
             False,

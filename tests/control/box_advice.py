@@ -1,4 +1,4 @@
-"""Following a box's advice keeps its uploads, which no backup has."""
+"""Following a box's advice keeps its uploads."""
 
 import json
 

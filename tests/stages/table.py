@@ -338,7 +338,7 @@ STAGES = [
     Stage(
         "recovery-instrumented",
         f"make {SAN} recovery-test TESTS='{{tests}}'",
-        "control-test browser encoder",
+        "control-test browser encoder firefox",
         RECOVERY,
         long=True,
         **suite("tests/recovery", has_pauses=False),
@@ -474,7 +474,7 @@ STAGES = [
     Stage(
         "recovery",
         "make recovery-test TESTS='{tests}'",
-        "control-test browser encoder",
+        "control-test browser encoder firefox",
         RECOVERY,
         long=True,
         **suite("tests/recovery"),

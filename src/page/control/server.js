@@ -19,7 +19,7 @@ const pathOf = (table, name) => `/${table}/${encodeURIComponent(/^\.\.?$/.test(n
 const noAnswer = () => ({ error: "no-answer", text: "the server is not responding" });
 
 // Resolves to the answer, which has `error` and `text` when the call has failed. It never rejects.
-// A download is in its `file`. A body is sent as JSON, unless it is an ArrayBuffer.
+// A body is sent as JSON, unless it is an ArrayBuffer.
 async function api(method, path, body, limitMs = CALL_LIMIT_MS, { keepalive = false } = {}) {
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), limitMs);
@@ -35,7 +35,7 @@ async function api(method, path, body, limitMs = CALL_LIMIT_MS, { keepalive = fa
       server.databaseError = null;
       disconnect("signed-out");
     }
-    const answer = response.headers.has("Content-Disposition") ? { file: await response.blob() } : await response.json();
+    const answer = await response.json();
     return response.ok ? answer : withFieldLabel({ error: "server", text: response.statusText, retryAfter: response.headers.get("Retry-After"), ...answer }, body);
   } catch {
     return noAnswer();

@@ -177,7 +177,7 @@ const contentTab = (() => {
       view.lost,
       "amber",
       lost.length > 0 && `${count(lost.length, "file was", "files were")} lost with the old box`,
-      `Upload with the same name to get order and times back: ${lost.join(", ")}`,
+      `An admin can restore them under Settings > Backup. An upload with the same name also gets order and times back: ${lost.join(", ")}`,
       { text: "Forget them", act: askToForgetLost },
     );
     const recovered = playlist.files.filter(isRecoveredFile).length;

@@ -14,6 +14,7 @@
  * @property {string} problem
  * @property {string[]} [replaces] the IDs of the files and uploads that it may replace, once the box's list has been checked
  * @property {ClashChoice} [choice] made in advance, for a name that is taken
+ * @property {Promise<void>} [ended]
  */
 
 const contentUploads = (() => {
@@ -218,24 +219,23 @@ const contentUploads = (() => {
   /**
    * @param {string} sourceId
    * @param {File} file
+   * @returns {Upload} a new one, unless this file is on its way
    */
   function add(sourceId, file) {
     const namesakes = of(sourceId).filter((other) => other.file.name === file.name);
-    if (
-      namesakes.some(
-        (other) => isActive(other) && other.file.size === file.size && other.file.lastModified === file.lastModified,
-      )
-    ) {
-      return;
+    const running = namesakes.find(
+      (other) => isActive(other) && other.file.size === file.size && other.file.lastModified === file.lastModified,
+    );
+    if (running) {
+      return running;
     }
     const upload = create(sourceId, file);
     namesakes.filter(({ state }) => state === "failed").forEach(cancel);
     uploads.add(upload);
-    queues.set(
-      sourceId,
-      Promise.resolve(queues.get(sourceId)).then(() => run(upload)),
-    );
+    upload.ended = Promise.resolve(queues.get(sourceId)).then(() => run(upload));
+    queues.set(sourceId, upload.ended);
     wantRender();
+    return upload;
   }
 
   function badge() {

@@ -87,7 +87,7 @@ const deviceDialogs = (() => {
         .join(", "),
     );
     return [
-      uploads && `The files that were uploaded to ${uploads} are lost, unless you have a copy.`,
+      uploads && `The files that were uploaded to ${uploads} are lost, unless a backup has them.`,
       inputs &&
         `Logins and some addresses of streams and web pages are not copied. You may have to enter them again for ${inputs}.`,
     ]

@@ -1,0 +1,102 @@
+"""An admin downloads a backup with the uploads of real boxes, and restores some of them."""
+
+import os
+import signal
+
+import api
+from alerts_and_backup import PASSWORD
+from backup_file import tar_of
+from backup_page import SUBMIT, choose_file, playlist, saved_backup, start_download, uploads_in
+from box_host import FAKE_ENCODER, BoxHost
+from case import equal, true
+from content import IMAGE, MARKUP, VIDEO
+from networks import keep
+from uploads import FileSource
+from venue import SIZES, Venue
+
+LONG_NAME = "Menü " + "x" * 120 + ".png"
+HOLD_DOWNLOAD = "HTMLAnchorElement.prototype.click = function () { window.held = this; }"
+RELEASE_DOWNLOAD = "delete HTMLAnchorElement.prototype.click; held.click()"
+
+
+def site_with_box(lab):
+    venue, box = Venue(lab, {}, []), BoxHost(lab, "bar", encoder=FAKE_ENCODER).boot()
+    venue.control.call("POST", "/boxes", {"code": box.code, "name": "Bar TV", "address": box.host.address})
+    venue.put("accounts", "owner", role="admin", password=PASSWORD)
+    return venue, box, api.Client(venue.control.host, api.token(venue.control, "script", "admin"))
+
+
+def add_source(venue, client, box, name, *files):
+    source = FileSource(client, box, name)
+    venue.control.wait_heard(source.id)
+    return source, [source.upload(file, (VIDEO if ".mp4" in file else IMAGE) + file.encode())["id"] for file in files]
+
+
+def look(admin, name):
+    for size, device in ((SIZES[2], "phone"), (SIZES[0], "desktop")):
+        admin.resize(size)
+        admin.audit(f"{name} on a {device}", axe=device == "desktop")
+        keep(admin, f"{name}-{device}")
+
+
+def bad_files(backup):
+    """Contents, and what the page says about them."""
+    whole = backup.read_bytes()
+    return [
+        (whole[:600], "is cut short"),
+        (IMAGE, "This file is not a backup"),
+        (whole[: len(whole) // 2], "is cut short"),
+        (tar_of({"../holiday.png": IMAGE}), "This tar file is not a backup of yoke"),
+        (whole[:-512], "is cut short"),
+        (tar_of({"contents.json": b"[1"}), "This tar file is not a backup of yoke"),
+        (tar_of({"contents.json": b'{"format": "yoke-backup", "v": 2, "release": "9.0.0"}'}), "is from yoke 9.0.0"),
+    ]
+
+
+def test_removed_files_return_only_on_request_and_a_cut_download_is_no_backup(lab):
+    venue, box, client = site_with_box(lab)
+    menu, ids = add_source(venue, client, box, "Menu", "tour.mp4", "../up.png", MARKUP, LONG_NAME)
+    menu.call("PUT", f"/files/{ids[0]}", {"hours": "17:00-19:00", "days": ["fri"], "first_day": "2020-01-01"})
+    menu.call("PUT", f"/files/{ids[1]}", {"seconds": 7, "paused": True})
+    menu.call("PUT", f"/files/{ids[2]}", {"last_day": "2020-02-01"})
+    before = playlist(client, menu.id)
+    with venue.page("owner", "admin") as admin:
+        start_download(admin, lab.dir / "whole", PASSWORD)
+        admin.wait_answer("Backup sent")
+        backup = saved_backup(lab.dir / "whole")
+        true("incomplete" not in backup.name, backup.name)
+        equal(uploads_in(backup), {("Menu", file["name"]): file["data"] for file in before}, "the uploads")
+
+        client.call("DELETE", f"/boxes/{box.id}/nodes/{menu.id}")
+        admin.wait("no source", lambda: admin.run("return contentSources().length") == 0)
+        admin.activate("Restore from a backup")
+        choose_file(admin, "#backup-file", backup)
+        admin.wait_text(".restore-plan", "Menu The site no longer has this source")
+
+        menu, _ = add_source(venue, client, box, "Menu")
+        admin.wait("the new source", lambda: admin.run("return contentSources().length") == 1)
+        for number, (data, cause) in enumerate(bad_files(backup)):
+            (lab.dir / f"bad-{number}").write_bytes(data)
+            choose_file(admin, "#backup-file", lab.dir / f"bad-{number}")
+            admin.wait_text(".restore-plan", cause)
+        choose_file(admin, "#backup-file", backup)
+        admin.wait_text(".restore-plan", f"Removed after this backup: tour.mp4, ../up.png, {MARKUP}")
+        admin.press(SUBMIT)
+        admin.wait_text("dialog[open]", "No files are selected")
+        equal(menu.listing()["files"], [], "the files before they are selected")
+        admin.press(".restore-plan .check")
+        admin.press(SUBMIT)
+        admin.wait_answer("Restored 4 files")
+        equal(playlist(client, menu.id), before, "the playlist")
+
+        admin.run(HOLD_DOWNLOAD)
+        start_download(admin, lab.dir / "cut", PASSWORD)
+        admin.wait_text(".box-progress", "Waiting for your browser")
+        os.kill(box.service.pid, signal.SIGSTOP)
+        admin.run(RELEASE_DOWNLOAD)
+        admin.wait_text(".box-progress", "Downloading,")
+        keep(admin, "backup-progress")
+        box.cut_power()
+        admin.wait_text("dialog[open]", "The download did not finish")
+        look(admin, "backup-cut")
+        equal(list((lab.dir / "cut").glob("*.tar")), [], "what the browser has kept")
