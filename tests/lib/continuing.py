@@ -58,6 +58,9 @@ class Owner:
         self.laptop = lab.host("laptop")
         self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         self.tls.check_hostname, self.tls.verify_mode = False, ssl.CERT_NONE
+        self.start_site(first, *others)
+
+    def start_site(self, first: BoxHost, *others: BoxHost) -> None:
         self.sign_in(first, token=self.start(first)["link"].partition("#token=")[2])
         self.api.call("PUT", "/accounts/admin", {"password": PASSWORD})
         self.sign_in(first)

@@ -1,21 +1,26 @@
-"""A new box continues a site whose boxes run the last release."""
+"""A box continues a site, while it or the other boxes run the last release."""
 
-from case import equal, true
-from continuing import Owner, destroy, new_box
+import shutil
+
+from backup_file import DATABASE, download
 from box_host import BoxHost
-from lab import BUILD
+from case import equal, true
+from continuing import PASSWORD, Owner, destroy, expect_refusal, new_box
+from image_host import NEW, Builder, ImageHost
+from lab import BUILD, wait_for
 from old_nodes import RELEASE, released_yoke
+from updates import Updater
 
 
-def released_boxes(lab, *names):
-    programs = released_yoke(lab).parent
+def released_boxes(lab, *names, version=RELEASE):
+    programs = released_yoke(lab, version).parent
     (programs / "yoke-encoder").unlink(missing_ok=True)
     (programs / "yoke-player.so").touch()
     old = [BoxHost(lab, name) for name in names]
     for box in old:
         for folder in (box.programs, BUILD):
             box.host.run(["mount", "--bind", programs, folder])
-        equal(box.boot().yoke("version", "--json").json()[0]["yoke"], RELEASE, "the box's version")
+        equal(box.boot().yoke("version", "--json").json()[0]["yoke"], version, "the box's version")
     return old
 
 
@@ -34,4 +39,47 @@ def test_old_boxes_have_a_newer_copy_which_their_code_opens(lab):
     )
     equal(owner.start(spare, restore=True, recovery_code=code).get("error"), None, "the error")
     owner.sign_in(spare, recovery_code=code)
+    owner.expect_managed(bar)
+
+
+def erase_data(box):
+    """As the image does at the boot after a factory reset."""
+    box.cut_power()
+    (box.host.root / "boot/efi/reset").unlink()
+    wants = box.etc.with_name("systemd") / "system/multi-user.target.wants"
+    for folder in (wants, *box.etc.parent.glob("yoke*/"), *box.media.parent.glob("yoke*/")):
+        for path in folder.iterdir():
+            if path.is_dir():
+                shutil.rmtree(path)
+            else:
+                path.unlink()
+
+
+def test_a_spare_without_archives_updates_itself_and_then_takes_one(lab):
+    """The steps of "Update a spare", after the first box has died."""
+    office, bar = new_box(lab, "office"), new_box(lab, "bar")
+    owner = Owner(lab, office, bar)
+    archive, _ = download(owner.api, PASSWORD)
+    destroy(office)
+    (spare,) = released_boxes(lab, "spare", version="0.10.0")
+    builder = Builder(lab)
+    image = ImageHost(spare, builder)
+    expect_refusal(owner.restore(spare, archive.data, check=True), "damaged")
+
+    owner.start_site(spare)
+    Updater(owner.api, spare.id).update(builder.build())
+    image.install()
+    spare.cut_power()
+    spare.host.run(["umount", "--lazy", spare.programs, BUILD])
+    image.boot(NEW)
+    spare.boot()
+    wait_for("the updated server", lambda: spare.listens(9755))
+    owner.sign_in(spare)
+    updater = Updater(owner.api, spare.id)
+    equal(wait_for("the update's end", updater.image)["version"], NEW, "the image's version")
+    updater.call("POST", "/reset")
+    erase_data(spare)
+
+    equal(owner.restore(spare.boot(), archive.members[DATABASE], password=PASSWORD).get("error"), None, "the error")
+    owner.sign_in(spare)
     owner.expect_managed(bar)
