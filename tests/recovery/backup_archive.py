@@ -114,7 +114,7 @@ def test_switching_goes_on_and_an_unfinished_download_says_why(lab):
     path, connection, response = begin(owner)
     source.call("DELETE", f"/files/{source.listing()['files'][0]['id']}")
     expect_cut(response)
-    true("cannot read film.mp4 of Menu" in wait_ended(owner, path)["problem"], "a deleted file")
+    equal(wait_ended(owner, path)["problem"].count("cannot read film.mp4 of Menu"), 1, "a deleted file")
 
     source.upload("film.mp4", LARGE)
     path, connection, response = begin(owner)
