@@ -1,7 +1,9 @@
 """The database in a downloaded backup, and `yoke control --restore-from`."""
 
+import contextlib
 import json
 import os
+import sqlite3
 import subprocess
 import tempfile
 
@@ -48,6 +50,11 @@ def restore(control, data, secret=""):
 
 def files_of(control):
     return {path.name: path.read_bytes() for path in control.folder.iterdir()}
+
+
+def keys_of(database, kind):
+    with contextlib.closing(sqlite3.connect(f"file:{database}?immutable=1", uri=True)) as opened:
+        return opened.execute("SELECT key FROM records WHERE kind = ? ORDER BY key", (kind,)).fetchall()
 
 
 def test_one_command_restores_it_and_keeps_the_replaced_database(lab):
@@ -164,3 +171,13 @@ def test_the_recorded_backup_restores(lab):
         owner = Client(control.start().host).sign_in(name="admin", password=context["password"])
         equal([room["name"] for room in owner.call("GET", "/state")["rooms"]], context["rooms"], "the rooms")
         control.process.end()
+
+
+def test_the_databases_of_earlier_releases_restore(lab):
+    releases, control = RECORDED.with_name("releases"), Control(lab.host("office"))
+    files = [*releases.glob("*/files/**/control.db"), *releases.glob("*/pub/backup.db")]
+    true(len(files) > 7, f"the recorded databases: {files}")
+    for file in files:
+        case.exits(restore(control, file.read_bytes()), 0, f"the restore of {file}")
+        equal(keys_of(control.database, "accounts"), keys_of(file, "accounts"), f"the accounts of {file}")
+        equal(keys_of(control.database, "sessions"), [], f"the sessions of {file}")
