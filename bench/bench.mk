@@ -6,7 +6,7 @@ BENCH_BARE := $(BUILD)/bench/bare $(BUILD)/bench/spawn
 BENCH_PROGRAMS := $(BENCH_CORE) $(BENCH_BARE)
 ROUNDS ?= 15
 
-.PHONY: bench bench-network bench-multiview bench-retune bench-sources bench-web bench-frames bench-processes bench-page bench-scenarios bench-upload bench-usb bench-usb-link bench-compare
+.PHONY: bench bench-backup bench-network bench-multiview bench-retune bench-sources bench-web bench-frames bench-processes bench-page bench-scenarios bench-upload bench-usb bench-usb-link bench-compare
 
 bench: bench-frames bench-processes ## benchmark: run the message and process benchmarks [ROUNDS=15 QUICK=1]
 
@@ -91,6 +91,11 @@ bench-upload: encoder ## benchmark: compare an upload to a box with curl and ngi
 	$(Q)tools/deps bench-upload
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) bench/upload $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS)) $(addprefix --mb ,$(MB))
+
+bench-backup: ## benchmark: compare the download of a backup with tar [MB=2000 ROUNDS=3]
+	$(Q)tools/deps bench-backup
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
+	$(Q)BUILD=$(BUILD) bench/backup $(if $(filter-out file,$(origin ROUNDS)),--rounds $(ROUNDS)) $(addprefix --mb ,$(MB))
 
 bench-compare: $(BENCH_CORE) ## benchmark: benchmark this tree against another commit: BASE=rev [ROUNDS=15]
 	$(Q)BUILD=$(BUILD) bench/run --rounds $(ROUNDS) --base $(or $(BASE),$(error give BASE=rev))

@@ -386,9 +386,9 @@ class Host:
                   "add chain ip lab in { type filter hook input priority 0; }; "
                   f"add rule ip lab in ip saddr {sender} udp dport {port} numgen random mod 100 offset 1 <= {percent} drop"])
 
-    def throttle(self, kbits: int) -> None:
+    def throttle(self, kbits: int, burst: str = "16k") -> None:
         """Limits the rate from the switch to this host."""
-        command(["tc", "qdisc", "replace", "dev", self.leg, "root", "tbf", "rate", f"{kbits}kbit", "burst", "16k", "latency", "100ms"])
+        command(["tc", "qdisc", "replace", "dev", self.leg, "root", "tbf", "rate", f"{kbits}kbit", "burst", burst, "latency", "100ms"])
 
     def ignore(self, address):
         """Datagrams that come in from that address are lost; None: from nobody."""
