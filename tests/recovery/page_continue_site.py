@@ -1,8 +1,11 @@
 """An owner continues a site from the setup page of a new box."""
 
 from browser import ELEMENT
-from case import equal
+from case import equal, true
 from continuing import PASSWORD, Owner, destroy, new_box
+from lab import DEADLINE_S, wait_for
+from networks import keep
+from restored_accounts import OLD, signs_in, site_with_later_changes
 from venue import Person
 
 # A new server is "Checking" for under 3 s. This shows the page that state until `isChecking` is cleared.
@@ -62,6 +65,21 @@ def test_the_page_leads_from_an_old_backup_to_the_newer_copy(lab):
         person.keys("Enter", code, "Enter")
         person.wait_text("#summary", "Backup of Renamed")
         equal(person.text("#start"), "Continue the site", "the button")
+
+
+def test_the_check_names_the_accounts_that_differ_and_offers_the_backups(lab):
+    owner, _, spare, contents = site_with_later_changes(lab)
+    backup = lab.dir / "backup.db"
+    backup.write_bytes(contents)
+    with Person(lab, owner.laptop) as person:
+        check_backup(person, spare, backup)
+        person.wait_text("#summary", "Still deleted: installer, planner. With a newer password, link or rights: chef.")
+        keep(person, "restore-accounts")
+        person.click("#backup-accounts")
+        person.wait_text("#summary", "The accounts, passwords and recovery code of that time return.")
+        person.click("#start")
+        wait_for("the web UI", lambda: ":9755" in person.run("return location.href"), 6 * DEADLINE_S)
+    true(signs_in(owner, spare, name="installer", password=OLD), "the backup's account")
 
 
 def test_a_backup_continues_the_site_and_the_new_box_replaces_the_old_one(lab):

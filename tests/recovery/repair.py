@@ -282,12 +282,13 @@ def test_damaged_records_and_log_return_with_skips_and_delays(lab):
     site.first.cut_power()
     spare = new_box(lab, "spare")
     true("link" in (reply := site.restore(spare, backup, alone=True)), reply)
-    with contextlib.closing(sqlite3.connect(database_of(spare))) as database:
-        equal(
-            database.execute("SELECT key FROM records WHERE kind = 'schedule_deferrals'").fetchall(),
-            [],
-            "the deferrals on a new box",
-        )
+    site.sign_in(spare)
+    site.replace(site.first, spare)
+    wait_for(
+        "the runs of the new box's screen",
+        lambda: [run["status"] for run in site.api.call("GET", "/upcoming")["runs"]] == ["skipped", "delayed"],
+        explain=lambda: site.api.call("GET", "/upcoming"),
+    )
 
 
 def test_damage_that_only_sealing_finds_is_repaired(lab):

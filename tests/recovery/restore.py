@@ -199,8 +199,8 @@ def test_a_backup_of_0_3_0_needs_consent_without_boxes_and_resumes_nothing(lab):
         equal(ask("SELECT key FROM records WHERE kind = 'salvos' ORDER BY key"), [("last",), ("match",)], "the presets")
         equal(
             ask(
-                "SELECT kind FROM records WHERE kind IN ('sessions', 'undo', 'schedule_deferrals', "
-                "'box_update') OR value ->> 'asked' IS NOT NULL"
+                "SELECT kind FROM records WHERE kind IN ('sessions', 'undo', 'box_update') "
+                "OR value ->> 'asked' IS NOT NULL"
             ),
             [],
             "what was unfinished",

@@ -28,6 +28,8 @@ void yk_box_restore_clean(void)
     unlink(YK_RESTORE_STAGED);
     unlink(YK_RESTORE_STAGED "-journal");
     yk_atomic_sweep(YK_RESTORE_STAGED);
+    unlink(YK_RESTORE_NEWER);
+    yk_atomic_sweep(YK_RESTORE_NEWER);
 }
 
 bool yk_box_invite(struct yk_box_reply *reply, struct yk_refusal *why)

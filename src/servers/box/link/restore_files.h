@@ -9,6 +9,7 @@
 #define YK_RESTORE_DATABASE YK_RESTORE_FOLDER "/control.db"
 #define YK_RESTORE_SUFFIX ".restored"
 #define YK_RESTORE_STAGED YK_RESTORE_DATABASE YK_RESTORE_SUFFIX
+#define YK_RESTORE_NEWER YK_RESTORE_DATABASE ".newer" /* a sealed copy, while it is compared */
 /* Exists from when the control server finds that database damaged until it restarts. */
 #define YK_RESTORE_DAMAGE_MARK "/run/yoke-control/damaged"
 

@@ -6,6 +6,7 @@
 #include "control/core/calls/tv_channels.h"
 #include "control/core/model/desks.h"
 #include "control/core/model/offers.h"
+#include "control/core/schedules/deferrals.h"
 #include "control/core/schedules/lost_screens.h"
 #include "control/core/switching/colours.h"
 #include "control/core/switching/name_sync.h"
@@ -47,6 +48,7 @@ static bool hand_over(struct yk_call *call, const struct yk_device *gone,
         return false;
     }
     yk_lost_screens_hand_over(call, yk_device_id(gone), yk_device_id(device));
+    yk_deferrals_hand_over(call, yk_device_id(gone), yk_device_id(device));
     if (yk_flag_of(gone->settings, "preview")) {
         set(call, device, "preview", NULL);
     }
