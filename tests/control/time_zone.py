@@ -48,6 +48,35 @@ def test_a_stored_zone_counts_at_once_and_after_a_restart(lab: Lab) -> None:
     equal(next_run(), "08:00", "the run in the host's zone again")
 
 
+def test_the_last_hosts_zone_applies_while_a_host_has_utc(lab: Lab) -> None:
+    control = Control(lab.host("office"))
+
+    def zone_on(host_zone: str) -> str:
+        if control.process is not None:
+            control.process.end()
+        site = control.start({"TZ": host_zone}).call("GET", "/state")["site"]
+        equal(site["time_zone"], None, "the setting")
+        return site["schedule_time_zone"]
+
+    for host_zone, wanted in (
+        ("America/Chicago", "America/Chicago"),
+        ("UTC", "America/Chicago"),
+        ("Etc/UTC", "America/Chicago"),
+        ("Atlantic/Reykjavik", "Atlantic/Reykjavik"),  # with the rules of UTC
+        ("UTC", "UTC"),
+        ("Asia/Dubai", "Asia/Dubai"),
+        ("Asia/Tokyo", "Asia/Tokyo"),
+        ("UTC", "Asia/Tokyo"),
+    ):
+        equal(zone_on(host_zone), wanted, f"the zone on a host with {host_zone}")
+    control.process.wait_log("schedules keep the time zone Asia/Tokyo")
+    control.call("PUT", "/salvos/Close", {"lines": [{"screen": "*", "source": None}]})
+    schedule = {"salvo": "Close", "date": f"{time.gmtime().tm_year + 2}-01-15", "times": ["12:00"]}
+    equal(time.gmtime(control.call("PUT", "/schedules/closing", schedule)["next"]).tm_hour, 3, "the run, in UTC")
+    equal(control.call("PUT", "/site", {"time_zone": "UTC"})["schedule_time_zone"], "UTC", "a choice")
+    equal(control.call("PUT", "/site", {"time_zone": None})["schedule_time_zone"], "UTC", "the host's again")
+
+
 def container_environment(heading: str) -> dict[str, str]:
     """What the first command of that section of the manual gives to the containers."""
     (block,) = manual.blocks("docs/install/containers.md", heading)

@@ -126,11 +126,11 @@ START_TEST(another_zone_can_be_chosen_and_given_up)
 {
     setenv("TZ", "Asia/Dubai", 1);
     yk_zone_file_open(&file, NULL);
-    ck_assert(!yk_zone_file_choose(&file, NULL));
-    ck_assert(yk_zone_file_choose(&file, "Asia/Tokyo"));
-    ck_assert(!yk_zone_file_choose(&file, "Asia/Tokyo"));
+    ck_assert(!yk_zone_file_choose(&file, NULL, nullptr));
+    ck_assert(yk_zone_file_choose(&file, "Asia/Tokyo", nullptr));
+    ck_assert(!yk_zone_file_choose(&file, "Asia/Tokyo", nullptr));
     ck_assert_int_eq(file.zone.periods[0].offset_s, 32400);
-    ck_assert(yk_zone_file_choose(&file, NULL));
+    ck_assert(yk_zone_file_choose(&file, NULL, nullptr));
     ck_assert_str_eq(file.zone.name, "Asia/Dubai");
     ck_assert_int_eq(file.zone.periods[0].offset_s, 14400);
 }

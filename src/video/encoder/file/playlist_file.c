@@ -36,7 +36,8 @@ static bool read_zone(struct yk_listing *listing, struct yk_zone *zone, const js
         return DAMAGE(listing, "%s", "\"utc_offsets\" must list [Unix time, seconds] in order");
     }
     if (zone->count == 0) {
-        (void)(yk_zone_file_choose(&named_zone, zone->name[0] != '\0' ? zone->name : NULL) ||
+        (void)(yk_zone_file_choose(&named_zone, zone->name[0] != '\0' ? zone->name : NULL,
+                                   nullptr) ||
                yk_zone_file_update(&named_zone));
         *zone = named_zone.zone;
     }
