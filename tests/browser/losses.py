@@ -166,6 +166,8 @@ def check_lost_playlist(menu: Menu, admin: Person) -> None:
     playlist.write_text("{")
     admin.run("contentTab.reload(arguments[0])", menu.id)
     admin.wait_text(".notice", "If this persists, delete /var/lib/yoke-media/")
+    for path in list(playlist.parent.glob("[0-9a-f]*")):  # so that the server's copy does not know them
+        path.rename(path.with_name(path.name[::-1]))
     playlist.unlink()
     admin.run("contentTab.reload(arguments[0])", menu.id)
     admin.wait_text(".notice", "2 files were recovered Their names, order, days and hours are gone.")

@@ -2,18 +2,26 @@
 
 import contextlib
 import itertools
+import json
 import os
 import pathlib
+import re
+import sqlite3
 from collections.abc import Iterator
 
 import agent
+from api import Client, token
 from box_content import VIDEO, leftovers, playlist, start
+from box_host import adopted_box
 from case import equal, need_plain_build, need_strace, refused, true
+from control import Control
 from fake_encoder import JPEG
-from lab import Lab, wait_for
+from lab import DEADLINE_S, Lab, wait_for
 from renewal import DAY_S, Server
 from start import files
 from syscalls import first, traced_calls
+from uploads import FileSource
+from webhook import Webhook
 
 FAILS_TO_READ = "/proc/self/mem"  # a regular file whose first page gives EIO
 RENEW = ("control", "--renew-certificate")
@@ -32,6 +40,66 @@ def broken(path: pathlib.Path, target: str) -> Iterator[None]:
     aside.rename(path)
 
 
+def test_a_lost_playlist_returns_from_the_control_server(lab: Lab) -> None:
+    control, box = adopted_box(lab)
+    menu = FileSource(Client(control.host, token(control)), box)
+    ids = [menu.upload(name, data)["id"] for name, data in (("lunch", JPEG), ("film", VIDEO), ("tea", JPEG))]
+    menu.call("PUT", f"/files/{ids[0]}", {"seconds": 7, "days": ["sun"], "hours": "07:00-11:00"})
+    menu.call("PUT", f"/files/{ids[2]}", {"paused": True})
+    path, before = menu.folder / ".playlist.json", playlist(menu)
+
+    def saved() -> object:
+        with contextlib.closing(sqlite3.connect(control.database, timeout=DEADLINE_S)) as database:
+            query = "SELECT value -> '$.export.playlist.files' FROM records WHERE kind = 'box_nodes' AND key = ?"
+            return [json.loads(text or "null") for (text,) in database.execute(query, (menu.id,))]
+
+    def wait_mended(what: str) -> None:
+        wait_for(what, lambda: path.exists() and playlist(menu)[:3] == before, explain=saved)
+
+    wait_for("the export", lambda: saved() == [before], explain=saved)
+    box.cut_power()
+    control.process.end()
+    path.unlink()
+    (menu.folder / ("0" * 16)).write_bytes(JPEG)  # uploaded after the last export
+    box.boot()
+    control.start()
+    wait_mended("the playlist after a power cut")
+    equal([row["name"] for row in playlist(menu)[3:]], ["0" * 16], "what the server does not know")
+    equal(json.loads(path.read_text())["time_zone"], menu.listing()["time_zone"], "the zone of the hours")
+    wait_for("the next export", lambda: saved() == [playlist(menu)], explain=saved)
+
+    path.write_text("{")
+    control.call("PUT", f"/boxes/{box.id}/nodes/{menu.id}", {"seconds": 9})
+    exports = box.service.log().count("export from")
+    control.process.end()
+    control.start()
+    wait_for("an export without the damaged playlist", lambda: box.service.log().count("export from") > exports)
+    path.unlink()
+    menu.listing()
+    wait_mended("the playlist after the damaged one was deleted")
+
+
+def test_an_unreadable_database_is_reported_to_the_webhook_of_its_backup(lab: Lab) -> None:
+    control, laptop = Control(lab.host("office"), alerts={"after_s": 5}).start(), lab.host("laptop")
+    hook = Webhook(laptop, address=laptop.address)
+    control.call("PUT", "/alerts/webhook", {"url": hook.url})
+    control.process.end()  # which makes the automatic backup
+    good = control.database.read_bytes()
+    control.database.write_bytes(good[:4096] + bytes(len(good) - 4096))
+    control.start()
+    equal(hook.next()["alert"]["code"], "server-database", "the alert")
+
+    control.process.end()
+    control.database.write_bytes(good)
+    control.start().call("DELETE", "/alerts/webhook")
+    control.process.end()
+    with contextlib.closing(sqlite3.connect(control.database, isolation_level=None)) as database:
+        database.execute("BEGIN EXCLUSIVE")
+        control.start()
+        wait_for("the backup's webhook", lambda: control.call("GET", "/alerts")["configured"])
+    wait_for("the database's own settings", lambda: not control.call("GET", "/alerts")["configured"])
+
+
 def test_uploads_survive_a_lost_playlist(lab: Lab) -> None:
     box, menu = start(lab)
     part = menu.begin("unfinished", len(VIDEO))["id"]
@@ -39,6 +107,9 @@ def test_uploads_survive_a_lost_playlist(lab: Lab) -> None:
     contents = {menu.upload(name, data)["id"]: data for name, data in (("lunch", JPEG), ("film", VIDEO))}
     box.cut_power()
     (menu.folder / ".playlist.json").unlink()
+    for path in [path for file in contents for path in menu.folder.glob(f"*{file}*")]:  # so the server knows none
+        path.rename(path.with_name(re.sub("[0-9a-f]{16}", lambda match: match[0][::-1], path.name)))
+    contents = {file[::-1]: data for file, data in contents.items()}
     os.link(next(menu.folder.glob(f".{part}*")), menu.folder / part)  # from an interrupted publication
     (menu.folder / "by-hand.png").write_bytes(JPEG)
     box.boot()

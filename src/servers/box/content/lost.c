@@ -97,3 +97,25 @@ void yk_lost_expect(const json_t *arguments, struct yk_box_reply *reply)
     }
     yk_content_close(store);
 }
+
+bool yk_lost_mend(struct yk_content_store *store, const json_t *playlist)
+{
+    struct yk_content_list saved = {}, *files = &store->files;
+    struct yk_content_item *place = files->items;
+
+    if (!yk_content_list_read(&saved, playlist) || !has_valid_times(&saved)) {
+        return yk_box_fail(store->reply, YK_BOX_INVALID, "files", "files: not a valid playlist");
+    }
+    for (const struct yk_content_item *at = saved.items; at < saved.items + saved.count; at++) {
+        struct yk_content_item *file = yk_content_find(files, at->id);
+
+        if (file != nullptr && file >= place && file->width == 0 && file->pages == 0) {
+            memmove(place + 1, place, (size_t)(file - place) * sizeof *place);
+            *place++ = *at;
+        }
+    }
+    if (files->zone.count == 0) {
+        files->zone = saved.zone;
+    }
+    return yk_content_save(store, files);
+}

@@ -14,3 +14,7 @@ struct yk_content_item *yk_lost_make_place(struct yk_content_store *store, const
  * `playlist` to the result of `export`. The second saves the playlist that `recreate` was given. */
 void yk_lost_export(struct yk_box_reply *reply);
 void yk_lost_expect(const json_t *arguments, struct yk_box_reply *reply);
+
+/* Gives the files that were recovered without a playlist their rows in `playlist`, the control
+ * server's copy. They go to the front, in its order. */
+bool yk_lost_mend(struct yk_content_store *store, const json_t *playlist);

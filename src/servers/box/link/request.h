@@ -56,8 +56,9 @@
     X(PUT, "put", CONTENT)                                                                       \
     X(ARRANGE, "arrange", CONTENT)                                                               \
     X(EDIT, "edit", CONTENT)                                                                     \
-    X(TIMES, "times", CONTENT) /* `edit`, with days, hours and the time zone */                  \
-    X(ZONE, "zone", CONTENT)   /* store the site's time zone with every playlist */              \
+    X(TIMES, "times", CONTENT)       /* `edit`, with days, hours and the time zone */            \
+    X(ZONE, "zone", CONTENT)         /* store the site's time zone with every playlist */        \
+    X(PLAYLIST, "playlist", CONTENT) /* the saved copy of a playlist that was lost */            \
     X(DELETE, "delete", CONTENT)                                                                 \
     X(THUMBNAIL, "thumbnail", CONTENT)
 

@@ -13,13 +13,8 @@
 
 /* In the order in which a box gets them. */
 static const struct yk_box_errand *const errands[] = {
-    &yk_lock_errand,
-    &yk_time_errand,
-    &yk_export_errand,
-    &yk_replacement_errand,
-    &yk_zone_errand,
-    &yk_keep_errand,
-    NULL,
+    &yk_lock_errand,        &yk_time_errand, &yk_export_errand, &yk_playlist_errand,
+    &yk_replacement_errand, &yk_zone_errand, &yk_keep_errand,   NULL,
 };
 
 void yk_box_management_init(struct yk_control *control)

@@ -196,6 +196,45 @@ void yk_box_nodes_learn(struct yk_control *control, const char *box, const char 
     json_decref(listed);
 }
 
+bool yk_box_file_is_recovered(const json_t *file)
+{
+    return yk_integer_of(file, "width") == 0 && yk_integer_of(file, "pages") == 0;
+}
+
+/* True if the saved playlist describes a file that the box has only recovered. */
+static bool knows_more(const json_t *saved, const json_t *playlist)
+{
+    const json_t *file = nullptr, *known = nullptr;
+    size_t i = 0, k = 0;
+
+    json_array_foreach (json_object_get(playlist, "files"), i, file) {
+        json_array_foreach (
+            yk_box_file_is_recovered(file) ? json_object_get(saved, "files") : nullptr, k, known) {
+            if (yk_text_is(yk_text_of(known, "file"), yk_text_of(file, "file")) &&
+                !yk_box_file_is_recovered(known)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* The saved playlist stays if the box sends none, or has lost its own. */
+static void set_export(json_t *record, json_t *export)
+{
+    json_t *saved = json_object_get(json_object_get(record, "export"), "playlist");
+    const json_t *playlist = json_object_get(export, "playlist");
+
+    json_object_del(record, "lacks_playlist");
+    if (knows_more(saved, playlist)) {
+        json_object_set(record, "lacks_playlist", json_true());
+    }
+    if (playlist == nullptr || yk_flag_of(record, "lacks_playlist")) {
+        json_object_set(export, "playlist", saved);
+    }
+    json_object_set_new(record, "export", export);
+}
+
 bool yk_box_nodes_keep_exports(struct yk_control *control, const char *box, const json_t *nodes,
                                bool is_export)
 {
@@ -210,7 +249,7 @@ bool yk_box_nodes_keep_exports(struct yk_control *control, const char *box, cons
         if (yk_text_is(yk_text_of(record, "box"), box) && revision != NULL &&
             (is_export || !yk_text_is(saved, revision))) {
             record = json_copy(record);
-            json_object_set_new(record, "export", json_deep_copy(node));
+            set_export(record, json_deep_copy(node));
             put_node(control, yk_text_of(node, "id"), record);
             has_saved = true;
         }

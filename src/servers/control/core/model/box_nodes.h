@@ -4,7 +4,8 @@
  * it, if that node is heard from the box's address and no other box has it.
  *
  *   box_nodes  ID: box, type (as the box lists it), deleted (by whom, until its device is removed),
- *              export (to make it again), computers (that a desk's box has yet to be told) */
+ *              export (to make it again), computers (that a desk's box has yet to be told),
+ *              lacks_playlist (its box has lost the one in the export) */
 #pragma once
 
 #include "control/core/model/boxes.h"
@@ -39,6 +40,8 @@ void yk_box_nodes_learn(struct yk_control *control, const char *box, const char 
  * only those that have changed are saved. Returns true if any was. */
 bool yk_box_nodes_keep_exports(struct yk_control *control, const char *box, const json_t *nodes,
                                bool is_export);
+/* True for a file that its box has found without a playlist, and so knows nothing about. */
+bool yk_box_file_is_recovered(const json_t *file);
 /* Notes that the box has removed a node on request. */
 void yk_box_node_set_deleted(struct yk_control *control, const char *box, const char *node,
                              json_t *who);
