@@ -2,6 +2,7 @@
 
 import json
 
+from backup_file import download
 from box_host import BoxHost
 from case import equal, exits, true
 from continuing import PASSWORD, Owner, destroy, new_box
@@ -107,7 +108,7 @@ def test_none_is_sent_to_another_host(lab):
     equal(site.settled(spare)["Bar TV"], ("restored", None), "another attempt at the same projector")
 
 
-def test_the_first_boxs_return_from_the_recovery_code(lab):
+def test_the_first_boxs_return_from_the_recovery_code_and_from_an_archive(lab):
     office, bar, spare = (new_box(lab, name) for name in ("office", "bar", "spare"))
     owner = Owner(lab, office, bar)
     door = owner.api.call(
@@ -115,10 +116,18 @@ def test_the_first_boxs_return_from_the_recovery_code(lab):
     )["node"]
     source, database = driver(office, door)["source"], office.host.root / "var/lib/yoke-control/control.db"
     wait_for("the login is saved", lambda: b"Planted1" in database.read_bytes())
-    code = owner.print_code()
+    code, (archive, _) = owner.print_code(), download(owner.api, PASSWORD)
+    true(b"Planted" not in archive.data, "the archive's bytes")
     destroy(office)
 
     equal(owner.start(spare, restore=True, recovery_code=code).get("error"), None, "the restore")
     owner.sign_in(spare)
     owner.replace(office, spare)
     equal(driver(spare, heir(door, spare))["source"], source, "the camera")
+
+    destroy(spare)
+    third = new_box(lab, "third")
+    equal(owner.restore(third, archive.members["control.db.sealed"], password=PASSWORD).get("error"), None, "the file")
+    owner.sign_in(third)
+    owner.replace(office, third)
+    equal(driver(third, heir(door, third))["source"], source, "the camera from the archive")

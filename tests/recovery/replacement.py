@@ -20,7 +20,6 @@ from control import Control
 from fake_encoder import JPEG
 from lab import DEADLINE_S, wait_for
 from projector import Model, Projector
-from signage import Lg
 from uploads import FileSource
 
 CAMERA = "rtsp://127.0.0.1:8554"
@@ -328,11 +327,12 @@ def test_a_spare_appliance_inherits_the_settings_of_its_place(lab):
     form = {
         "video_wall": True,
         "analog_volume": True,
-        "power": "lg",
-        "power_host": Lg(bar.host).address,
-        "power_input": "hdmi2",
+        "power": "pjlink",
+        "power_host": "127.0.0.1",
+        "power_input": "32",
     }
-    site.call("PUT", f"/boxes/{bar.id}/nodes/{old}", {**form, "mode": "unified"})
+    Projector(bar.host, Model(password="Planted1"))
+    site.call("PUT", f"/boxes/{bar.id}/nodes/{old}", {**form, "mode": "unified", "power_password": "Planted1"})
     dead.close()
     wait_for("the receiver is dead", lambda: site.control.devices()[old]["replaceable"], 90)
 
