@@ -111,6 +111,7 @@ def go_well_and_badly(control, boss):
     for path in (archive, f"{archive}/progress"):
         owner.call("GET", path)
     owner.call("PUT", "/recovery-code", {"code": owner.call("POST", "/recovery-code", password)["code"]})
+    owner.call("DELETE", "/reminders/no-copy")
     true("line 1, column 18: extra comma" in boss.call("POST", "/switch", '{"screens": ["a",]}', 400)["text"], "place and cause")
 
 

@@ -408,6 +408,8 @@ def test_a_running_server_offers_the_repair_in_its_notice_and_at_sign_in(lab):
 
 def test_a_stale_or_lost_own_copy_needs_the_code_of_this_site(lab):
     site = Site(lab, "office", "bar")
+    site.renew_code()  # the first code after an admin's deletion also replaces the boxes' keys
+    site.file("backup-1").write_bytes(site.download())
     stale = site.copy.read_bytes()
     site.renew_code()
     site.first.cut_power()

@@ -3,6 +3,7 @@
 #include "box/link/sealed.h"
 #include "control/core/access/passwords.h"
 #include "control/core/model/recovery.h"
+#include "control/core/model/reminder.h"
 
 #define TRIES_NAME "@recovery code" /* counted like an account's name */
 
@@ -43,8 +44,11 @@ bool yk_recovery_use(struct yk_call *call)
     }
     if (yk_recovery_state(call->control) != YK_RECOVERY_READY) {
         return yk_call_refuse(call, YK_ERROR_SIGN_IN,
-                              "this recovery code has signed in once already; ask another admin, "
-                              "or put a new code into the first box's yoke.txt");
+                              "this recovery code %s; ask another admin, or put a new code into "
+                              "the first box's yoke.txt",
+                              yk_recovery_is_exposed(call->control)
+                                  ? "no longer signs in, because an admin has left"
+                                  : "has signed in once already");
     }
     json_object_set(yk_call_edit(call, YK_RECOVERY, YK_RECOVERY_CODE), "used", json_true());
     return true;
@@ -53,6 +57,15 @@ bool yk_recovery_use(struct yk_call *call)
 void yk_recovery_discard(struct yk_call *call)
 {
     yk_call_put(call, YK_RECOVERY, YK_RECOVERY_CODE, json_object());
+    yk_call_put(call, YK_RECOVERY_DRAFTS, YK_RECOVERY_CODE, NULL);
+}
+
+void yk_recovery_revoke(struct yk_call *call)
+{
+    if (yk_recovery_state(call->control) == YK_RECOVERY_READY) {
+        json_object_set(yk_call_edit(call, YK_RECOVERY, YK_RECOVERY_CODE), "used", json_true());
+    }
+    yk_call_put(call, YK_RECOVERY, YK_RECOVERY_EXPOSED, json_object());
     yk_call_put(call, YK_RECOVERY_DRAFTS, YK_RECOVERY_CODE, NULL);
 }
 
@@ -85,13 +98,13 @@ static void answer_confirmed(struct yk_call *call, json_t *result)
     yk_call_answer(call, "recovery-code", NULL);
 }
 
-void yk_put_recovery_code(struct yk_call *call)
+bool yk_recovery_confirm(struct yk_call *call)
 {
     struct yk_control *control = call->control;
     struct yk_recovery_code code;
 
     if (!read_code(call, "code", &code)) {
-        return;
+        return false;
     }
     if (matches(control, YK_RECOVERY_DRAFTS, &code)) {
         yk_call_put(call, YK_RECOVERY_DRAFTS, YK_RECOVERY_CODE, NULL);
@@ -102,12 +115,30 @@ void yk_put_recovery_code(struct yk_call *call)
         call->row = yk_row_new(control, call->who, "edit");
         json_object_set_new(call->row, "summary", json_string("made a new recovery code"));
         call->then = answer_confirmed;
-    } else if (matches(control, YK_RECOVERY, &code) &&
-               yk_recovery_state(control) == YK_RECOVERY_READY) {
+        return true;
+    }
+    if (matches(control, YK_RECOVERY, &code) && yk_recovery_state(control) == YK_RECOVERY_READY) {
         answer_confirmed(call, NULL); /* the first response was lost */
     } else {
         yk_call_refuse(call, YK_ERROR_FORBIDDEN,
                        "this code is not the one that was made last, and does not work; make a "
                        "new one");
+    }
+    return false;
+}
+
+static void answer_dismissed(struct yk_call *call, json_t *)
+{
+    yk_call_answer(call, "dismissed", nullptr);
+}
+
+void yk_delete_reminder(struct yk_call *call)
+{
+    if (yk_reminder_dismiss(yk_call_edit(call, YK_RECOVERY_COPY, YK_REMINDER), call->name)) {
+        call->then = answer_dismissed;
+    } else {
+        yk_call_refuse(call, YK_ERROR_UNKNOWN,
+                       "%s: no reminder of this name can be dismissed; do what its notice says",
+                       call->name);
     }
 }

@@ -93,16 +93,9 @@ bool yk_session_check(struct yk_call *call, bool is_use)
     return true;
 }
 
-static bool has_site(const json_t *account)
-{
-    struct yk_rights rights = yk_rights_in(account);
-
-    return yk_is_site_admin(&rights);
-}
-
 bool yk_is_site_owner(const json_t *account)
 {
-    return has_site(account) &&
+    return yk_has_site(account) &&
            (yk_text_of(account, "password") != NULL || yk_text_of(account, "token") != NULL);
 }
 
@@ -121,7 +114,7 @@ static bool is_first_visit(const struct yk_call *call, const json_t *own)
             return false;
         }
     }
-    return has_site(own);
+    return yk_has_site(own);
 }
 
 json_t *yk_session_view(const struct yk_call *call)
@@ -206,7 +199,7 @@ void yk_post_link(struct yk_call *call)
         return;
     }
     json_object_foreach (yk_records(call->control, "accounts"), name, account) {
-        if (yk_flag_of(call->body, "first") && has_site(account)) {
+        if (yk_flag_of(call->body, "first") && yk_has_site(account)) {
             yk_call_answer(call, "link", NULL);
             return;
         }
@@ -224,7 +217,7 @@ static const char *provide_admin(struct yk_call *call)
 {
     const char *admin = yk_name_account(call->control, YK_FIRST_ADMIN);
 
-    if (!has_site(yk_record(call->control, "accounts", admin))) {
+    if (!yk_has_site(yk_record(call->control, "accounts", admin))) {
         admin = YK_FIRST_ADMIN; /* a look-alike keeps its credentials and its rights */
         yk_sessions_end(call, admin);
         yk_call_put(call, "accounts", admin,

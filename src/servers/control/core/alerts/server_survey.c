@@ -5,6 +5,7 @@
 #include "control/core/model/boxes.h"
 #include "control/core/model/continued.h"
 #include "control/core/model/notes.h"
+#include "control/core/model/reminder.h"
 #include "control/core/schedules/scheduler_state.h"
 
 #define REPAIR_MS (24 * 60 * YK_MINUTE_MS) /* how long a repair is reported */
@@ -124,6 +125,18 @@ static void survey_salvage(struct yk_control *control, struct yk_tracker *tracke
     finding->remedy = json_string("if this happens again, replace the first box");
 }
 
+static void survey_uploads(struct yk_control *control, struct yk_tracker *tracker)
+{
+    if (yk_reminder_is_overdue(control)) {
+        struct yk_alert_finding *finding =
+            yk_tracker_note(tracker, "server uploads", YK_SUBJECT_SERVER, YK_PROBLEM_FAILING);
+
+        finding->code = "server-unsaved-uploads";
+        finding->summary = json_string("control server: some uploaded files are in no backup");
+        finding->remedy = json_string("press Download backup under Settings > Backup");
+    }
+}
+
 void yk_survey_server(struct yk_control *control, struct yk_tracker *tracker)
 {
     const char *name = NULL;
@@ -135,6 +148,7 @@ void yk_survey_server(struct yk_control *control, struct yk_tracker *tracker)
     survey_rescue(control, tracker);
     survey_restore(control, tracker);
     survey_salvage(control, tracker);
+    survey_uploads(control, tracker);
     json_object_foreach (yk_records(control, "surfaces"), name, record) {
         survey_note(control, tracker, name, "server-port");
     }

@@ -3,6 +3,9 @@
 #include <assert.h>
 
 #include "control/core/access/recovery_code.h"
+#include "control/core/boxes/adoption.h"
+#include "control/core/model/recovery.h"
+#include "control/core/model/reminder.h"
 
 #define PREVIOUS "previous"
 
@@ -18,7 +21,8 @@ enum yk_lock_progress yk_box_lock_progress(const struct yk_control *control)
     const char *box = NULL;
 
     json_object_foreach (yk_records(control, YK_BOXES), box, record) {
-        if (is_unlocked(control, box)) {
+        /* A box without a device cannot be removed, so nothing waits for it. */
+        if (is_unlocked(control, box) && yk_box_device(control, box, NULL) != NULL) {
             if (yk_text_of(record, "unlocked") == NULL) {
                 return YK_LOCK_RUNNING;
             }
@@ -28,7 +32,14 @@ enum yk_lock_progress yk_box_lock_progress(const struct yk_control *control)
     return progress;
 }
 
-static json_t *new_secret(const struct yk_call *call)
+bool yk_box_lock_check_idle(struct yk_call *call)
+{
+    return (call->control->key_rotation == NULL && !yk_adoption_is_running(call->control)) ||
+           yk_call_refuse(call, YK_ERROR_WAIT,
+                          "a key rotation or an adoption is running; wait until it has finished");
+}
+
+static void put_new_secret(struct yk_call *call)
 {
     struct yk_auth auth;
     uint8_t digest[YK_DIGEST_SIZE];
@@ -38,7 +49,49 @@ static json_t *new_secret(const struct yk_call *call)
     assert(auth.key.set);
     yk_key_derive(&auth.key, "box secret", digest);
     yk_auth_fini(&auth);
-    return json_pack("{s:s}", "secret", yk_hex(text, digest, sizeof digest));
+    yk_call_put(call, YK_BOX_SECRETS, YK_BOX_SECRET_RECORD,
+                json_pack("{s:s}", "secret", yk_hex(text, digest, sizeof digest)));
+    yk_call_put(call, YK_BOX_SECRETS, PREVIOUS,
+                json_pack("{s:s}", "secret", yk_boxes_secret(call->control).hex));
+}
+
+/* A box that still waits for a key may have saved it, and its reply was lost. So it gets that key
+ * first, and never has more than two possible ones. */
+static void renew_keys(struct yk_call *call)
+{
+    struct yk_control *control = call->control;
+    json_t *record = NULL;
+    const char *box = NULL;
+
+    json_object_foreach (yk_records(control, YK_BOXES), box, record) {
+        if (yk_flag_of(record, "adopted") && json_object_get(record, "next_secret") == NULL) {
+            json_object_set_new(yk_call_edit(call, YK_BOXES, box),
+                                is_unlocked(control, box) ? "next_secret" : "old_secret",
+                                json_string(yk_boxes_secret(control).hex));
+        }
+    }
+    put_new_secret(call);
+}
+
+/* The secret is not replaced as soon as the admin leaves. That would end all backups, and a copy for
+ * the old code would reveal it, so the site could not be recovered until somebody made a code. */
+void yk_put_recovery_code(struct yk_call *call)
+{
+    struct yk_control *control = call->control;
+    bool is_exposed = yk_recovery_is_exposed(control);
+
+    if ((is_exposed && !yk_box_lock_check_idle(call)) || !yk_recovery_confirm(call)) {
+        return;
+    }
+    if (is_exposed && yk_boxes_secret(control).hex[0] != 0) {
+        renew_keys(call);
+    }
+    yk_call_put(call, YK_RECOVERY, YK_RECOVERY_EXPOSED, NULL);
+    if (is_exposed || yk_recovery_state(control) != YK_RECOVERY_NONE ||
+        yk_reminder_has_backup(control)) {
+        yk_reminder_outdate_backups(yk_call_edit(call, YK_RECOVERY_COPY, YK_REMINDER),
+                                    is_exposed ? YK_DUE_OLD_KEYS : YK_DUE_NEW_CODE);
+    }
 }
 
 /* The recovery code ends in the same transaction. The lost disk has the sealing key, so one more
@@ -67,12 +120,14 @@ bool yk_box_lock_put(struct yk_call *call)
             !yk_text_is(box, old_box)) {
             json_object_set_new(yk_call_edit(call, YK_BOXES, box), "old_secret",
                                 json_string(old.hex));
+        } else if (is_unlocked(control, box) && !yk_text_is(box, old_box)) {
+            json_object_del(yk_call_edit(call, YK_BOXES, box), "old_secret");
+            json_object_del(yk_call_edit(call, YK_BOXES, box), "next_secret");
         }
     }
-    yk_call_put(call, YK_BOX_SECRETS, YK_BOX_SECRET_RECORD, new_secret(call));
+    put_new_secret(call);
     yk_call_put(call, YK_KEY_ROTATION, "lost",
                 json_pack("{s:I, s:s*}", "time_ms", yk_control_wall_ms(control), "box", old_box));
-    yk_call_put(call, YK_BOX_SECRETS, PREVIOUS, json_pack("{s:s}", "secret", old.hex));
     yk_recovery_discard(call);
     return true;
 }
@@ -123,7 +178,12 @@ static void ended(struct yk_control *control, const struct yk_box_job *job,
     }
     if (outcome == YK_ERRAND_DONE) {
         json_object_del(record, "old_secret");
+        json_object_del(record, "next_secret");
         json_object_del(record, "unlocked");
+        if (!yk_text_is(job->secret.hex, yk_boxes_secret(control).hex)) {
+            json_object_set_new(record, "old_secret", json_string(job->secret.hex));
+            yk_box_errand_want(control, &yk_lock_errand, job->request.box);
+        }
     } else {
         json_object_set_new(record, "unlocked", json_string(causes[outcome]));
     }

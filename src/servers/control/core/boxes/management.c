@@ -11,10 +11,11 @@
 #include "control/core/boxes/sealed_copies.h"
 #include "control/core/boxes/site_clock.h"
 
-/* In the order in which a box gets them. */
+/* In the order in which a box gets them. A box must not have a new key while its sealed copy lacks
+ * the new secret. */
 static const struct yk_box_errand *const errands[] = {
-    &yk_lock_errand,        &yk_time_errand, &yk_export_errand, &yk_playlist_errand,
-    &yk_replacement_errand, &yk_zone_errand, &yk_keep_errand,   NULL,
+    &yk_keep_errand,     &yk_lock_errand,        &yk_time_errand, &yk_export_errand,
+    &yk_playlist_errand, &yk_replacement_errand, &yk_zone_errand, NULL,
 };
 
 void yk_box_management_init(struct yk_control *control)

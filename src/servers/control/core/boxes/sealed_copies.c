@@ -1,5 +1,6 @@
 #include "control/core/boxes/sealed_copies.h"
 
+#include "control/core/boxes/box_lock.h"
 #include "control/core/model/devices.h"
 #include "control/core/model/record_types.h"
 #include "control/core/model/recovery.h"
@@ -55,6 +56,7 @@ void yk_sealed_copies_saved(struct yk_control *control, json_t *records)
     if (sealed != NULL) {
         sealing->counter = yk_integer_of(sealed, "counter");
         yk_box_errand_want(control, &yk_keep_errand, NULL);
+        yk_box_errand_want(control, &yk_lock_errand, NULL);
     }
     /* A repair must not bring back revoked access. */
     if (json_object_get(records, YK_RECOVERY) != NULL ||

@@ -72,7 +72,10 @@ void yk_box_job_aim(struct yk_control *control, struct yk_box_job *job)
     const char *box = job->request.box;
 
     job->number = ++control->last_box_job;
-    job->secret = yk_boxes_secret(control);
+    job->secret = yk_box_secret_read(yk_record(control, YK_BOXES, box), "next_secret");
+    if (job->secret.hex[0] == 0) {
+        job->secret = yk_boxes_secret(control);
+    }
     if (box[0] != 0) {
         job->old_secret = yk_box_old_secret(control, box);
         yk_append(job->addresses[job->count++], INET_ADDRSTRLEN, "", "%s",

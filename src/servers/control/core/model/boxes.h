@@ -2,6 +2,7 @@
  *
  *   boxes          ID: name, address, adopted, code_digest (until its adoption is complete),
  *                  old_secret (after the secret was replaced, until the box has its new key),
+ *                  next_secret (of that key, if the secret was replaced again meanwhile),
  *                  unlocked (why it has not got it)
  *   box_secrets    site: secret, from which each box's key is derived; previous: secret
  *   key_rotation   status: of the last one, as in the API; who: started it;
