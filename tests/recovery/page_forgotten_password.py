@@ -44,5 +44,8 @@ def test_the_printed_code_leads_to_a_new_password_and_a_new_code(lab):
         true(admin.wait("a new code", lambda: admin.text(".recovery-code")) != code, "it is another")
         take_shot(admin, "code-phone")
         admin.press("I have saved it")
-        admin.wait("no dialog", lambda: admin.text("dialog") is None)
+        admin.wait_text("dialog[open]", "Download a backup")  # the older ones open with neither secret
+        admin.press("Cancel")
+        admin.wait_text("#bars", "does not open older backups")
+        take_shot(admin, "new-code-phone")
     equal(venue.control.call("GET", "/state")["boxes"]["recovery"]["state"], "ready", "the new code")

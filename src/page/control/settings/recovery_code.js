@@ -2,24 +2,30 @@
 
 /**
  * @typedef {object} Recovery
- * @property {"none" | "ready" | "used" | "discarded"} state
+ * @property {"none" | "ready" | "used" | "revoked" | "discarded"} state
  * @property {number | null} made_ms
  * @property {number} holders
  * @property {{name: string, problem?: string | null}[]} missing
  * @property {boolean} is_current
  * @property {boolean} needs_backup
  * @property {string | null} notice
+ * @property {Due | null} due
  */
 
 const recoveryCode = (() => {
   /** @returns {Recovery | undefined} */
   const recovery = () => model.boxes?.recovery;
-  const hasKey = () => ["ready", "used"].includes(recovery()?.state ?? "");
+  const hasKey = () => ["ready", "used", "revoked"].includes(recovery()?.state ?? "");
   const dateText = (/** @type {number} */ ms) => new Date(ms).toLocaleDateString(undefined, { dateStyle: "long" });
 
   /** @type {(code: string, siteName: string) => void} */
   function show(code, siteName) {
-    const confirm = () => api("PUT", "/recovery-code", { code });
+    let isConfirmed = false;
+    const confirm = async () => {
+      const answer = await api("PUT", "/recovery-code", { code });
+      isConfirmed ||= !answer.error;
+      return answer;
+    };
     // A printed code must work, even if the dialog is then just closed.
     const printButton = button("Print", async () => {
       const answer = await confirm();
@@ -62,7 +68,12 @@ const recoveryCode = (() => {
     );
     dialog.classList.add("recovery-sheet");
     document.body.classList.add("shows-recovery-code");
-    dialog.addEventListener("close", () => document.body.classList.remove("shows-recovery-code"));
+    dialog.addEventListener("close", () => {
+      document.body.classList.remove("shows-recovery-code");
+      if (isConfirmed) {
+        reminder.follow();
+      }
+    });
     dialog.querySelector(".toolbar > .button").after(printButton);
     printButton.focus();
   }
@@ -80,15 +91,20 @@ const recoveryCode = (() => {
     return answer;
   }
 
-  function renew() {
+  /** @param {Due | null} [due] one that may not be in the model yet */
+  function renew(due = recovery()?.due) {
     const password = forMember("password", inputOf({ type: "password", autocomplete: "current-password" }));
     const account = inputOf({ autocomplete: "username", value: model.me.account, hidden: true }); // for password managers
     const text = hasKey()
       ? "The old code ends when you print or confirm the new one."
       : "The code can sign in as admin, so enter your password again.";
+    const keys =
+      due?.reason === "former-admin"
+        ? " Because an admin has left, the boxes then get new keys, which all older backups lack. Download a new backup next."
+        : "";
     openDialog(
       "Make a recovery code",
-      [make("p", "", text), account, labelled("Your password", password)],
+      [make("p", "", text + keys), account, labelled("Your password", password)],
       "Make code",
       () => makeNew(password.value),
     );
@@ -110,7 +126,16 @@ const recoveryCode = (() => {
       .join(" ");
   }
 
-  const codeRow = settingsRow("Printed code", "", button("Make a new code", renew));
+  /** @type {Record<string, string>} */
+  const ENDS = {
+    used: " It has been used, and no longer signs in.",
+    revoked: " It no longer signs in, because an admin has left.",
+  };
+  const codeRow = settingsRow(
+    "Printed code",
+    "",
+    button("Make a new code", () => renew()),
+  );
   const copiesRow = settingsRow("Sealed copies", "");
 
   function render() {
@@ -118,25 +143,10 @@ const recoveryCode = (() => {
     if (now) {
       setRowHint(
         codeRow,
-        !hasKey()
-          ? "The site has none."
-          : `Made on ${dateText(now.made_ms ?? 0)}.${now.state === "used" ? " It has been used, and no longer signs in." : ""}`,
+        !hasKey() ? "The site has none." : `Made on ${dateText(now.made_ms ?? 0)}.${ENDS[now.state] ?? ""}`,
       );
       setRowHint(copiesRow, hasKey() ? copiesText(now) : "Boxes keep copies once the site has a recovery code.");
     }
-  }
-
-  function bars() {
-    const now = recovery();
-    const actions =
-      now?.state === "ready"
-        ? {
-            "Open Backup": () => {
-              location.hash = "setup/backup";
-            },
-          }
-        : { "Make a code": renew };
-    return now?.notice ? [{ text: sentence(now.notice), actions }] : [];
   }
 
   const section = () =>
@@ -147,5 +157,5 @@ const recoveryCode = (() => {
       copiesRow,
     );
 
-  return { makeNew, renew, section, render, bars };
+  return { makeNew, renew, section, render };
 })();

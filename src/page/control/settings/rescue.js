@@ -8,6 +8,8 @@
     const answer = await putOwnPassword(model.me.account, { password });
     if (!answer.error && needsCode) {
       await recoveryCode.makeNew(password);
+    } else if (!answer.error) {
+      reminder.follow();
     }
     return answer;
   }

@@ -103,7 +103,7 @@ const setupParts = [];
     may: () => isAdmin() && hasAllRooms(),
     build: (/** @type {HTMLElement} */ root) => nest(root, nest(make("div", "card settings-card"), chooser, content)),
     render,
-    bars: () => recoveryCode.bars(),
+    bars: () => reminder.bars(),
     show: () => setupParts.forEach((part) => part.load?.()),
   });
 }
