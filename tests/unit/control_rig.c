@@ -59,9 +59,9 @@ static struct yk_frame frame_in(struct yk_slice bytes)
 
 static struct yk_input report_of(const struct bar_node *node, uint64_t generation)
 {
-    enum yk_report status = !node->is_attached  ? YK_REPORT_IDLE
-                            : node->driver != 0 ? node->driver
-                                                : YK_REPORT_ACTIVE;
+    enum yk_report status = !node->is_attached && node->traits.keeps.size == 0 ? YK_REPORT_IDLE
+                            : node->driver != 0                                ? node->driver
+                                                                               : YK_REPORT_ACTIVE;
 
     return (struct yk_input){.kind = YK_INPUT_REPORT,
                              .as.report = {generation, status,

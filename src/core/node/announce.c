@@ -100,7 +100,7 @@ static void drop(struct yk_ann *ann, enum optional what)
     } else if (what == ADDRESS) {
         ann->traits.address = (struct yk_host_address){0};
     } else if (what == SHOWING) {
-        ann->traits.showing = (struct yk_id){0};
+        ann->traits.showing = ann->traits.keeps = (struct yk_id){0};
     } else if (what == ERR_TEXT) {
         ann->err.size = 0;
     } else if (what == TUNED) {

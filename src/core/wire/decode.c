@@ -18,6 +18,7 @@ enum ann {
     ANN_STATUS,
     ANN_ERR,
     ANN_FAULTS,
+    ANN_KEEPS,
     ANN_KEY_FRAME,
     ANN_KIND,
     ANN_MAC,
@@ -40,21 +41,37 @@ enum ann {
     ANN_WARNINGS,
     ANN_COUNT
 };
-static const char *const ann_names[] = {"address",   "alias",
-                                        "applying",  "can",
-                                        "decodes",   "device",
-                                        "display",   "driver_status",
-                                        "err",       "faults",
-                                        "key_frame", "kind",
-                                        "mac",       "mac_found",
-                                        "media",     "name",
-                                        "pairing",   "preview",
-                                        "private",   "role",
-                                        "settings",  "settings_partial",
-                                        "showing",   "state",
-                                        "system",    "tuned",
-                                        "tv",        "volume",
-                                        "wake",      "warnings"};
+static const char *const ann_names[] = {"address",
+                                        "alias",
+                                        "applying",
+                                        "can",
+                                        "decodes",
+                                        "device",
+                                        "display",
+                                        "driver_status",
+                                        "err",
+                                        "faults",
+                                        "keeps",
+                                        "key_frame",
+                                        "kind",
+                                        "mac",
+                                        "mac_found",
+                                        "media",
+                                        "name",
+                                        "pairing",
+                                        "preview",
+                                        "private",
+                                        "role",
+                                        "settings",
+                                        "settings_partial",
+                                        "showing",
+                                        "state",
+                                        "system",
+                                        "tuned",
+                                        "tv",
+                                        "volume",
+                                        "wake",
+                                        "warnings"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -358,6 +375,7 @@ static void read_traits(const struct yk_decoder *decoder, const size_t members[A
     traits->mac_found = yk_mac_parse(word(decoder, members[ANN_MAC_FOUND]));
     traits->wake = yk_mac_parse(word(decoder, members[ANN_WAKE]));
     yk_id_parse(&traits->showing, word(decoder, members[ANN_SHOWING]));
+    yk_id_parse(&traits->keeps, word(decoder, members[ANN_KEEPS]));
     yk_id_parse(&traits->system, word(decoder, members[ANN_SYSTEM]));
     if (members[ANN_TUNED] != 0) {
         yk_tuned_read(&decoder->json, members[ANN_TUNED], &traits->tuned);

@@ -141,6 +141,9 @@ void yk_ann_write(struct yk_json_writer *writer, const struct yk_ann *ann)
     if (yk_faults_any(faults)) {
         yk_faults_write(writer, "faults", faults);
     }
+    if (ann->traits.keeps.size > 0) {
+        write_id(writer, "keeps", &ann->traits.keeps);
+    }
     if (ann->wants_key_frame) {
         yk_json_key(writer, "key_frame");
         yk_json_raw(writer, yk_slice_of("true"));

@@ -90,9 +90,9 @@ bool yk_traits_equal(const struct yk_traits *a, const struct yk_traits *b)
            a->is_private == b->is_private && a->has_volume == b->has_volume &&
            a->volume == b->volume && memcmp(&a->address, &b->address, sizeof a->address) == 0 &&
            yk_id_equal(&a->showing, &b->showing) && yk_id_equal(&a->system, &b->system) &&
-           yk_mac_equal(a->mac, b->mac) && yk_mac_equal(a->mac_found, b->mac_found) &&
-           yk_mac_equal(a->wake, b->wake) && yk_tv_equal(&a->tv, &b->tv) &&
-           yk_tuned_equal(&a->tuned, &b->tuned) &&
+           yk_id_equal(&a->keeps, &b->keeps) && yk_mac_equal(a->mac, b->mac) &&
+           yk_mac_equal(a->mac_found, b->mac_found) && yk_mac_equal(a->wake, b->wake) &&
+           yk_tv_equal(&a->tv, &b->tv) && yk_tuned_equal(&a->tuned, &b->tuned) &&
            yk_slice_equal(yk_slice_of(a->device), yk_slice_of(b->device));
 }
 

@@ -46,6 +46,7 @@ struct yk_traits {
     yk_formats decodes;   /* 0: not stated, so the screen is offered every source */
     yk_setting_set can;   /* 0: the node supports no settings */
     struct yk_id showing; /* the fallback source, while the screen plays it */
+    struct yk_id keeps;   /* the source of a disk that a USB port cannot release yet */
     struct yk_id system;  /* the switcher of which the node is an input or output */
     /* host or host:port of the appliance that the node drives; "": none */
     char device[YK_DEVICE_MAX + 1];

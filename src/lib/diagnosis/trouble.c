@@ -409,13 +409,26 @@ static void describe(const struct writer *writer, const struct yk_peer *peer)
     }
 }
 
+/* `holder` is NULL if it is not to be named. */
+static void describe_awaited_disk(const struct writer *writer, const struct yk_peer *holder)
+{
+    char label[YK_LABEL_MAX];
+
+    PUT(writer, "the disk is still at %s",
+        holder != NULL ? yk_label(label, &writer->site->peers, &holder->entry.id) : "another port");
+    if (holder == NULL || !quote(writer, holder, yk_peer_text(holder).err)) {
+        advise(writer, yk_verdict_remedy(writer->verdict).text);
+    }
+}
+
 bool yk_trouble_describe(struct yk_trouble *trouble, const struct yk_site *site,
                          const struct yk_peer *peer, const struct yk_node_verdict *verdict,
                          yk_time now, bool names_holder)
 {
     const struct writer writer = {trouble, site, verdict, now};
-    bool may_be_held =
-        verdict->fault == YK_FAULT_USB_IN_USE || verdict->fault == YK_FAULT_USB_FAILED;
+    bool awaits_disk = verdict->fault == YK_FAULT_USB_DISK_BUSY && !yk_usb_keeps_disk(peer);
+    bool may_be_held = awaits_disk || verdict->fault == YK_FAULT_USB_IN_USE ||
+                       verdict->fault == YK_FAULT_USB_FAILED;
     const struct yk_peer *holder = names_holder && may_be_held && !verdict->is_inherited
                                        ? yk_usb_holder(&site->peers, peer)
                                        : NULL;
@@ -423,6 +436,10 @@ bool yk_trouble_describe(struct yk_trouble *trouble, const struct yk_site *site,
 
     if (verdict->fault == YK_FAULT_NONE) {
         return false;
+    }
+    if (awaits_disk) {
+        describe_awaited_disk(&writer, holder);
+        return true;
     }
     if (holder != NULL && verdict->fault == YK_FAULT_USB_IN_USE) {
         PUT(&writer, "the USB source is in use at %s",

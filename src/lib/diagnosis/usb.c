@@ -12,6 +12,12 @@ static enum hold hold_of(const struct yk_peer *port)
     return port->presence == YK_PRESENCE_LOST ? HOLD_OFFLINE : HOLD_NONE;
 }
 
+bool yk_usb_keeps_disk(const struct yk_peer *port)
+{
+    return port->presence == YK_PRESENCE_LIVE &&
+           yk_faults_has(port->faults, YK_FAULT_USB_DISK_BUSY);
+}
+
 const struct yk_peer *yk_usb_holder(const struct yk_peers *peers, const struct yk_peer *port)
 {
     const struct yk_peer *other = NULL, *holder = NULL;
@@ -22,9 +28,15 @@ const struct yk_peer *yk_usb_holder(const struct yk_peers *peers, const struct y
         return NULL;
     }
     while ((other = yk_peers_next(peers, other)) != NULL) {
-        if (other->kind == YK_KIND_USB && hold_of(other) > best &&
-            yk_id_equal(&other->pairing.producer, &port->pairing.producer) &&
-            !yk_id_equal(&other->entry.id, &port->entry.id)) {
+        if (other->kind != YK_KIND_USB || yk_id_equal(&other->entry.id, &port->entry.id)) {
+            continue;
+        }
+        if (yk_usb_keeps_disk(other) &&
+            yk_id_equal(&other->traits.keeps, &port->pairing.producer)) {
+            return other;
+        }
+        if (hold_of(other) > best &&
+            yk_id_equal(&other->pairing.producer, &port->pairing.producer)) {
             holder = other;
             best = hold_of(other);
         }
@@ -46,6 +58,9 @@ enum yk_fault yk_usb_fault(const struct yk_peers *peers, const struct yk_peer *p
     if (own == YK_FAULT_USB_FAILED || own == YK_FAULT_USB_NOT_ATTACHED ||
         own == YK_FAULT_DRIVER_FAILED) {
         holder = yk_usb_holder(peers, port);
+    }
+    if (holder != NULL && yk_id_equal(&holder->traits.keeps, &source->entry.id)) {
+        return YK_FAULT_USB_DISK_BUSY;
     }
     return holder != NULL && hold_of(holder) == HOLD_CONFIRMED ? YK_FAULT_USB_IN_USE : own;
 }

@@ -3,8 +3,11 @@
 
 #include "core/site/peers.h"
 
-/* For a live port that waits for its source: the other paired port that most likely has the
- * devices. That is an active one, else a live one, else one that timed out. NULL: there is none. */
+/* True for a live port that cannot release a disk yet. */
+bool yk_usb_keeps_disk(const struct yk_peer *port);
+/* For a live port that waits for its source: the other port that most likely has the devices. That
+ * is one that keeps the source's disk, or else a paired one: an active one, else a live one, else
+ * one that timed out. NULL: there is none. */
 const struct yk_peer *yk_usb_holder(const struct yk_peers *peers, const struct yk_peer *port);
 /* Returns the fault that explains a port's `own` fault better, or that fault. `source` may be NULL. */
 enum yk_fault yk_usb_fault(const struct yk_peers *peers, const struct yk_peer *port,

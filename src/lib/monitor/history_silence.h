@@ -32,5 +32,6 @@ bool yk_silence_condition(const struct yk_silences *silences, const struct yk_pe
 /* True for a fault that another node's announcement can end. */
 static inline bool yk_fault_depends_on_others(enum yk_fault fault)
 {
-    return fault == YK_FAULT_SHARED_GROUP || fault == YK_FAULT_USB_IN_USE;
+    return fault == YK_FAULT_SHARED_GROUP || fault == YK_FAULT_USB_IN_USE ||
+           fault == YK_FAULT_USB_DISK_BUSY;
 }

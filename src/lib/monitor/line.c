@@ -162,6 +162,9 @@ static void optional_traits(struct yk_json_writer *line, const struct yk_traits 
     if (yk_mac_is_set(traits->mac_found)) {
         yk_line_name(line, "mac_found", YK_MAC_TEXT(traits->mac_found));
     }
+    if (traits->keeps.size > 0) {
+        yk_line_name(line, "keeps", traits->keeps.text);
+    }
     if (traits->system.size > 0) {
         yk_line_name(line, "system", traits->system.text);
     }

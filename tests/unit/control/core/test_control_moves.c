@@ -221,6 +221,45 @@ START_TEST(the_holder_is_named_within_the_rooms_of_the_account)
 }
 END_TEST
 
+START_TEST(a_kept_disk_is_named_at_both_ports)
+{
+    static const char text[] = "disk 2-4 at /mnt is in use; close its files, or unmount it";
+
+    open_office();
+    bar_node("seat")->traits.keeps = yk_id_from("keys");
+    bar_node("seat")->driver = YK_REPORT_ERROR;
+    bar_node("seat")->fault = YK_FAULT_USB_DISK_BUSY;
+    bar_node("seat")->evidence = text;
+    bar_pair("seat", "news");
+    bar_describe("seat");
+    fail_with("tv-10", YK_FAULT_USB_FAILED, "busy");
+    trace_switch_off("news"); /* the disk matters more */
+    ck_assert_ptr_nonnull(strstr(view_of("root", "seat", "why"), "at /mnt is in use"));
+    ck_assert_str_eq(view_of("root", "tv-10", "why"),
+                     "the disk is still at seat \"Seat\": disk 2-4 at /mnt is in use; close its "
+                     "files, or unmount it");
+    ck_assert_ptr_nonnull(strstr(view_of("anna", "tv-10", "why"), "still at another port"));
+    ck_assert_ptr_null(strstr(view_of("anna", "tv-10", "why"), "/mnt"));
+    bar_node("seat")->traits.keeps = yk_id_from("other");
+    bar_describe("seat");
+    bar_pass(5 * YK_SECOND);
+    ck_assert_str_eq(view_of("root", "tv-10", "why"), "busy");
+}
+END_TEST
+
+START_TEST(a_server_that_stops_leaves_no_source_without_a_port)
+{
+    open_office();
+    bar_node("seat")->is_deaf = true;
+    bar_call(SWITCH("marc", "patio", "keys"));
+    bar_pass(500 * YK_MS);
+    SENT("seat>");
+    bar_step((struct yk_control_input){.kind = YK_CONTROL_STOP});
+    bar_pass(100 * YK_MS);
+    SENT("patio>keys");
+}
+END_TEST
+
 START_TEST(a_source_without_devices_is_no_fault)
 {
     open_office();
@@ -250,6 +289,8 @@ int main(void)
         the_last_of_two_quick_moves_wins,
         followers_move_and_swap_sources,
         the_holder_is_named_within_the_rooms_of_the_account,
+        a_kept_disk_is_named_at_both_ports,
+        a_server_that_stops_leaves_no_source_without_a_port,
         a_source_without_devices_is_no_fault,
         NULL,
     };
