@@ -22,6 +22,9 @@ void yk_reload_fini(struct yk_reload *reload);
  * nothing changed, when the file or a key that it names cannot be used. */
 bool yk_reload(struct yk_reload *reload, struct yk_auth *auth);
 
+/* True when a new process would get the same driver settings, state file and signing key. */
+bool yk_reload_finds_same_driver(const struct yk_reload *reload, const struct yk_auth *auth);
+
 /* The hash of a browser screen's current link; NULL for other nodes. */
 const char *yk_reload_link(const struct yk_reload *reload);
 

@@ -50,12 +50,28 @@ static void take_closed(void *host)
     rig->closed = true;
 }
 
-static struct yk_driver_credentials open_site(void *host)
+static struct yk_driver_credentials credentials(void *host)
 {
-    static const struct yk_auth no_key;
+    const struct driver_rig *rig = host;
 
-    (void)host;
-    return (struct yk_driver_credentials){.auth = &no_key, .source = "", .fallback = ""};
+    return (struct yk_driver_credentials){.auth = &rig->auth,
+                                          .source = rig->source != NULL ? rig->source : "",
+                                          .is_source_live = rig->is_source_live,
+                                          .fallback = ""};
+}
+
+static bool is_restarting(void *host)
+{
+    return ((const struct driver_rig *)host)->is_restarting;
+}
+
+static void each_port(void *host, yk_driver_port_found *found, void *context)
+{
+    const struct driver_rig *rig = host;
+
+    if (rig->other_port.is_live) {
+        found(context, &rig->other_port);
+    }
 }
 
 void rig_open(struct driver_rig *rig, const struct yk_driver_ops *ops, const char *config,
@@ -65,7 +81,9 @@ void rig_open(struct driver_rig *rig, const struct yk_driver_ops *ops, const cha
                                 .loop = &rig->loop,
                                 .host = rig,
                                 .report = next_report_of,
-                                .credentials = open_site,
+                                .credentials = credentials,
+                                .is_restarting = is_restarting,
+                                .each_port = each_port,
                                 .log = take_log};
     struct yk_refusal why = {.text = ""};
     json_t *parsed = json_loads(config, 0, NULL);

@@ -18,6 +18,11 @@ struct driver_rig {
     bool was_active;             /* one of the reports was ACTIVE */
     char log[4096];
     bool closed;
+    /* What the driver finds in its environment. */
+    const char *source; /* the paired one; NULL: none */
+    bool is_source_live, is_restarting;
+    struct yk_auth auth;
+    struct yk_driver_port other_port; /* if it is live */
 };
 
 extern const struct yk_driver_facts rig_consumer, rig_producer;

@@ -111,6 +111,7 @@ static void add_upper(struct yk_usbip_blocks *blocks, struct yk_usbip_block *blo
     for (const char *name; (name = yk_sysfs_next(&entries)) != NULL;) {
         if (strncmp(name, block->name, strlen(block->name)) == 0) {
             add_block(blocks, name, sys);
+            block->has_partitions = true;
             block->is_stacked_on |=
                 add_listed(blocks, yk_sysfs_list("%s/class/block/%s/holders", sys, name), sys);
         }
@@ -150,18 +151,33 @@ static void add_btrfs_members(struct yk_usbip_blocks *blocks, const char *sys)
     }
 }
 
+static bool has_foreign_member(const struct yk_usbip_blocks *blocks, const char *sys)
+{
+    bool found = false;
+
+    for (size_t i = blocks->own_count; i < blocks->count; i++) {
+        DIR *members = yk_sysfs_list("%s/class/block/%s/slaves", sys, blocks->items[i].name);
+
+        for (const char *name; (name = yk_sysfs_next(&members)) != nullptr;) {
+            found |= find_block(blocks, name) == nullptr;
+        }
+    }
+    return found;
+}
+
 void yk_usbip_blocks_find(struct yk_usbip_blocks *blocks, const char *busid,
                           const struct yk_usbip_paths *paths)
 {
     char device[PATH_MAX];
     size_t done = 0;
 
-    blocks->count = 0;
-    blocks->is_incomplete = false;
+    blocks->count = blocks->own_count = 0;
+    blocks->is_incomplete = blocks->is_shared = false;
     if (busid[0] == 0 || !yk_sysfs_resolve(device, "%s/%s", paths->devices, busid)) {
         return;
     }
     add_below(blocks, device, paths->sys);
+    blocks->own_count = blocks->count;
     while (done < blocks->count) {
         while (done < blocks->count) {
             add_upper(blocks, &blocks->items[done++], paths->sys);
@@ -169,6 +185,7 @@ void yk_usbip_blocks_find(struct yk_usbip_blocks *blocks, const char *busid,
         add_loops(blocks, paths->sys);
     }
     add_btrfs_members(blocks, paths->sys);
+    blocks->is_shared = blocks->count > done || has_foreign_member(blocks, paths->sys);
 }
 
 /* ---- mounts */
@@ -211,6 +228,8 @@ static bool parse_mount(struct yk_usbip_mount *mount, char *line,
     yk_usbip_path_unescape(fields[MOUNT_POINT]);
     yk_usbip_path_unescape(source);
     mount->path = fields[MOUNT_POINT];
+    mount->id = strtoull(fields[0], nullptr, 10);
+    mount->is_writable = rest != nullptr && strncmp(rest, "rw", strlen("rw")) == 0;
     number = parse_number(fields[NUMBER]);
     /* btrfs and FUSE have anonymous numbers. */
     mount->block = major(number) == 0 ? yk_usbip_blocks_named(blocks, source)

@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 #include "drivers/usbip/places.h"
@@ -15,17 +16,22 @@ struct yk_usbip_block {
     char name[YK_USBIP_BLOCK_NAME_MAX + 1]; /* the kernel's: "sdb1", "dm-0" */
     dev_t number;
     bool is_stacked_on; /* dm, md or bcache has claimed it, or one of its partitions */
+    bool has_partitions;
 };
 
 struct yk_usbip_blocks {
     size_t count;
+    size_t own_count;   /* the first ones are the device's own disks and partitions */
     bool is_incomplete; /* there are more than YK_USBIP_BLOCKS_MAX */
+    bool is_shared;     /* a volume or file system on them also uses another device */
     struct yk_usbip_block items[YK_USBIP_BLOCKS_MAX];
 };
 
 struct yk_usbip_mount {
     const struct yk_usbip_block *block;
     const char *path; /* the mount point; may contain any byte */
+    uint64_t id;      /* as statx reports it */
+    bool is_writable; /* the file system, whatever this mount allows */
     /* Listed for process 1 and not for us, so `path` does not lead to it. The agent's sandbox hides
      * what is mounted below /home, /root, /run/user, /tmp and /var/tmp. */
     bool is_hidden;

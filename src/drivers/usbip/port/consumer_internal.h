@@ -28,6 +28,7 @@ struct consumer {
     yk_time tool_since;
     int lock; /* -1: not held */
     uv_timer_t timer;
+    bool awaits_disk;      /* another port kept a disk of the source at the last poll */
     bool answered;         /* the call with this generation was answered by a report */
     enum yk_report status; /* the last report's status and text */
     char text[YK_USBIP_TEXT_MAX];

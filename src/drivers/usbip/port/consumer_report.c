@@ -5,7 +5,8 @@
 
 static void report(struct consumer *self, enum yk_report status, const char text[YK_USBIP_TEXT_MAX])
 {
-    yk_faults faults = status == YK_REPORT_ERROR && self->refused.text[0] != 0
+    yk_faults faults = status == YK_REPORT_ERROR && self->refused.text[0] != 0 &&
+                               yk_usbip_find_kept(&self->reconciler) == nullptr
                            ? YK_FAULTS(self->refused_as)
                            : yk_usbip_verdict_faults(&self->reconciler, status);
 

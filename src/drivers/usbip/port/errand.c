@@ -1,29 +1,31 @@
 #include "drivers/usbip/port/errand.h"
 
 #include <errno.h>
-#include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-static _Noreturn void run_errand(int (*run)(const void *context), const void *context, int result)
+static _Noreturn void run_errand(struct yk_usbip_finding (*run)(const void *context),
+                                 const void *context, int result)
 {
-    int error;
+    struct yk_usbip_finding finding;
 
     dup2(result, STDIN_FILENO);
     closefrom(STDIN_FILENO + 1);
-    error = run(context);
-    (void)!write(STDIN_FILENO, &error, sizeof error); /* fails only if it was abandoned */
+    finding = run(context);
+    (void)!write(STDIN_FILENO, &finding, sizeof finding); /* fails only if it was abandoned */
     _exit(0);
 }
 
-int yk_usbip_errand_start(int (*run)(const void *context), const void *context)
+int yk_usbip_errand_start(struct yk_usbip_finding (*run)(const void *context), const void *context)
 {
     sigset_t all, before;
     int ends[2], error;
     pid_t child;
 
-    if (pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0) {
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends) != 0) {
         return -1;
     }
     sigfillset(&all); /* the loop's handlers must not run in the copy */
@@ -49,15 +51,25 @@ int yk_usbip_errand_start(int (*run)(const void *context), const void *context)
     return ends[0];
 }
 
-bool yk_usbip_errand_collect(int *errand, int *error)
+void yk_usbip_errand_cancel(int errand)
 {
-    ssize_t size = read(*errand, error, sizeof *error);
+    (void)shutdown(errand, SHUT_WR);
+}
+
+bool yk_usbip_errand_is_cancelled(void)
+{
+    return poll(&(struct pollfd){.fd = STDIN_FILENO, .events = POLLIN}, 1, 0) > 0;
+}
+
+bool yk_usbip_errand_collect(int *errand, struct yk_usbip_finding *finding)
+{
+    ssize_t size = read(*errand, finding, sizeof *finding);
 
     if (size < 0 && errno == EAGAIN) {
         return false;
     }
-    if (size != sizeof *error) {
-        *error = ECHILD; /* it was killed, or the second fork failed */
+    if (size != sizeof *finding) { /* it was killed, or the second fork failed */
+        *finding = (struct yk_usbip_finding){.error = ECHILD};
     }
     close(*errand);
     *errand = -1;

@@ -18,8 +18,14 @@ struct yk_usbip_device *yk_usbip_find_device(struct yk_usbip_reconciler *reconci
 bool yk_usbip_has_failed_device(const struct yk_usbip_reconciler *reconciler);
 bool yk_usbip_is_wanted(const struct yk_usbip_reconciler *reconciler,
                         const struct yk_usbip_entry *entry);
+/* True for an import from the paired source. */
+bool yk_usbip_is_paired_with(const struct yk_usbip_reconciler *reconciler,
+                             const struct yk_usbip_entry *entry);
+/* True when it was last seen with a mount or another claim. */
+bool yk_usbip_is_mounted(const struct yk_usbip_entry *entry);
 void yk_usbip_wait_until(struct yk_usbip_action *action, yk_time until);
-/* Releases imports that are not wanted. Returns true while the kernel is freeing a port. */
+/* Releases imports that are not wanted. Returns true while nothing may be attached: the kernel is
+ * freeing a port, or a device of another source is left. */
 bool yk_usbip_step_release(struct yk_usbip_reconciler *reconciler, const struct yk_usbip_seen *seen,
                            struct yk_usbip_action *action, yk_time now);
 /* Tells what the flush achieved, just before the detach. */

@@ -3,6 +3,7 @@
  * It has no I/O and no clock; producer.c reads sysfs and performs the steps. */
 #pragma once
 
+#include "core/wire/auth.h"
 #include "drivers/link/busid.h"
 #include "drivers/usbip/media.h"
 #include "drivers/usbip/source/in_use.h"
@@ -95,6 +96,10 @@ struct yk_usbip_binder {
     bool looked;  /* there was a scan already */
     /* Saving the journal failed in this attempt: devices are returned, but none are taken. */
     bool unwritable;
+    /* Saved: what the present imports may have been opened with (importers_keys.c). */
+    bool is_encrypted;
+    char keys[2][YK_FINGERPRINT_SIZE];
+    bool is_inherited; /* these are the previous run's */
     size_t table_used;
     size_t count;
     struct yk_usbip_item items[YK_USBIP_ITEMS_MAX];

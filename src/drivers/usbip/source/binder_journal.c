@@ -1,5 +1,6 @@
 #include "drivers/usbip/source/binder_journal.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "drivers/usbip/journal_file.h"
@@ -21,8 +22,9 @@ char *yk_usbip_binder_encode(const struct yk_usbip_binder *binder, const char *n
                                                        (json_int_t)item->devnum)) == 0;
         }
     }
-    root = json_pack("{s:i, s:s, s:s, s:o}", "v", YK_USBIP_JOURNAL_VERSION, "node", node_id, "boot",
-                     boot_id, "held", held);
+    root = json_pack("{s:i, s:s, s:s, s:o, s:b, s:[s, s]}", "v", YK_USBIP_JOURNAL_VERSION, "node",
+                     node_id, "boot", boot_id, "held", held, "encrypted", (int)binder->is_encrypted,
+                     "keys", binder->keys[0], binder->keys[1]);
     if (ok && root != NULL) {
         text = json_dumps(root, JSON_COMPACT);
     }
@@ -65,8 +67,18 @@ static bool decode_items(struct yk_usbip_binder *binder, const json_t *held)
     return true;
 }
 
-static bool decode(void *binder, const json_t *root)
+/* Without "encrypted" and "keys", the imports count as those of an open site. */
+static bool decode(void *into, const json_t *root)
 {
+    struct yk_usbip_binder *binder = into;
+
+    binder->is_inherited = true;
+    binder->is_encrypted = json_is_true(json_object_get(root, "encrypted"));
+    for (size_t i = 0; i < 2; i++) {
+        const char *key = json_string_value(json_array_get(json_object_get(root, "keys"), i));
+
+        snprintf(binder->keys[i], sizeof binder->keys[i], "%s", key != nullptr ? key : "");
+    }
     return decode_items(binder, json_object_get(root, "held"));
 }
 

@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <limits.h>
+#include <linux/usb/ch9.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -170,4 +171,30 @@ int yk_usbip_binder_act(enum yk_usbip_step step, const char *busid,
         return EINVAL;
     }
     return size < (int)sizeof path ? yk_sysfs_write(text, "%s", path) : ENAMETOOLONG;
+}
+
+#define DESCRIPTORS_MAX 4096
+
+/* A bound device has no interfaces in sysfs. Some card readers have a class of their vendor. */
+bool yk_usbip_may_be_disk(const char *busid, const char *devices)
+{
+    uint8_t bytes[DESCRIPTORS_MAX];
+    char path[PATH_MAX];
+
+    snprintf(path, sizeof path, "%s/%s/descriptors", devices, busid);
+
+    FILE *file = fopen(path, "re");
+    size_t size = file != NULL ? fread(bytes, 1, sizeof bytes, file) : 0;
+    bool is_disk = size == 0 || size == sizeof bytes;
+
+    for (size_t at = 0; at + USB_DT_INTERFACE_SIZE <= size && bytes[at] > 0; at += bytes[at]) {
+        uint8_t class = bytes[at + offsetof(struct usb_interface_descriptor, bInterfaceClass)];
+
+        is_disk |= bytes[at + 1] == USB_DT_INTERFACE &&
+                   (class == USB_CLASS_MASS_STORAGE || class == USB_CLASS_VENDOR_SPEC);
+    }
+    if (file != NULL) {
+        (void)fclose(file);
+    }
+    return is_disk;
 }

@@ -25,3 +25,6 @@ bool yk_usbip_table_has(struct yk_slice text, const char *busid, size_t *count);
 /* Performs a step and returns 0 or an errno. May block until drivers react: call it in a thread. */
 int yk_usbip_binder_act(enum yk_usbip_step step, const char *busid,
                         const struct yk_usbip_paths *paths);
+
+/* False when the descriptors of the device rule out a disk. */
+bool yk_usbip_may_be_disk(const char *busid, const char *devices);

@@ -87,6 +87,10 @@ void yk_usbip_producer_report(struct producer *self, bool again)
     bool waits = (yk_usbip_producer_is_working(self) && !rechecks) ||
                  yk_usbip_binder_is_unsettled(&self->binder);
 
+    if (self->stage == YK_USBIP_HANDING_OVER) {
+        report(self, YK_REPORT_IDLE, (char[YK_USBIP_MESSAGE_MAX]){});
+        return;
+    }
     if (self->answered && yk_usbip_binder_is_unsettled(&self->binder)) {
         if (again) {
             report(self, self->status, self->text);

@@ -95,6 +95,8 @@ void yk_usbip_view_update(struct yk_usbip_view *view, uv_loop_t *loop, yk_time n
 
     look_who_listens(view);
     for (size_t i = 0; i < view->binder->count; i++) {
+        view->was_served[i] =
+            yk_usbip_item_is_bound(&view->binder->items[i]) && yk_usbip_view_has_served(view, i);
         if (!is_offered(&view->binder->items[i])) {
             view->listed[i] = false;
             continue;
@@ -116,6 +118,11 @@ void yk_usbip_view_update(struct yk_usbip_view *view, uv_loop_t *loop, yk_time n
 bool yk_usbip_view_has(const struct yk_usbip_view *view, size_t item)
 {
     return view->listed[item] || view->binder->items[item].seen.status == YK_USBIP_EXPORT_USED;
+}
+
+bool yk_usbip_view_has_served(const struct yk_usbip_view *view, size_t item)
+{
+    return view->was_served[item] || yk_usbip_view_has(view, item);
 }
 
 void yk_usbip_view_stop(struct yk_usbip_view *view)

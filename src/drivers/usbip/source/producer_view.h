@@ -20,6 +20,7 @@ struct yk_usbip_view {
     bool answered;                       /* there was an answer since the last change */
     char cause[YK_USBIP_VIEW_CAUSE_MAX]; /* why usbipd does not answer; "": it answered */
     bool listed[YK_USBIP_ITEMS_MAX];     /* one for each item of the binder */
+    bool was_served[YK_USBIP_ITEMS_MAX]; /* it was listed or imported since it was bound */
 };
 
 /* Initialises the view. All pointers are borrowed. `seen` is called from the loop. */
@@ -31,5 +32,8 @@ void yk_usbip_view_init(struct yk_usbip_view *view, const struct yk_usbip_paths 
 void yk_usbip_view_update(struct yk_usbip_view *view, uv_loop_t *loop, yk_time now);
 /* True when the item is listed, or imported: usbipd does not list imported devices. */
 bool yk_usbip_view_has(const struct yk_usbip_view *view, size_t item);
+/* True when the item may be announced. Before that, a port's check for dead imports would find no
+ * usbipd. A later failure of usbipd changes nothing, because the port would detach the device. */
+bool yk_usbip_view_has_served(const struct yk_usbip_view *view, size_t item);
 /* Cancels a request in progress; `seen` is called when it has ended. */
 void yk_usbip_view_stop(struct yk_usbip_view *view);

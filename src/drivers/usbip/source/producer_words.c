@@ -20,8 +20,10 @@ void yk_usbip_media_text(char out[YK_FRAME_MAX], const struct yk_usbip_facts *fa
         for (size_t j = 0; j < facts->binder->count; j++) {
             const struct yk_usbip_item *item = &facts->binder->items[j];
 
-            bound = bound || (item->wanted && strcmp(item->busid, busid) == 0 &&
-                              yk_usbip_item_is_bound(item) && yk_usbip_item_is_right(item));
+            bound =
+                bound || (item->wanted && strcmp(item->busid, busid) == 0 &&
+                          yk_usbip_item_is_bound(item) && yk_usbip_item_is_right(item) &&
+                          (facts->settings->encrypt || yk_usbip_view_has_served(facts->view, j)));
         }
         if (bound) {
             used += (size_t)snprintf(out + used, YK_FRAME_MAX - used, "%s\"%s\"", any ? "," : "",

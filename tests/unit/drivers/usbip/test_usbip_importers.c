@@ -73,8 +73,11 @@ static void import(size_t item, const char *address, unsigned port)
 /* The holder is active with 1-1, and the other port is paired with the source but waits. */
 static void start(void)
 {
-    static const struct yk_driver_env env = {
-        .each_port = each_port, .credentials = credentials, .log = on_log, .changed = on_changed};
+    static const struct yk_driver_env env = {.site.node_id = "devices",
+                                             .each_port = each_port,
+                                             .credentials = credentials,
+                                             .log = on_log,
+                                             .changed = on_changed};
     static char tcp[512], proc[512];
     static const struct yk_usbip_paths paths = {.tcp = tcp, .proc = proc, .devices = proc};
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
@@ -419,6 +422,105 @@ START_TEST(a_plain_source_ignores_a_rotation)
 }
 END_TEST
 
+/* ---- kept disks and restarts */
+
+/* It connects from another of its addresses. */
+static void holder_keeps(const char *source)
+{
+    holder.address[3] = 7;
+    holder.is_paired = false;
+    holder.state = YK_STATE_ERROR;
+    ck_assert(yk_id_parse(&holder.keeps, yk_slice_of(source)));
+}
+
+static void restart(void)
+{
+    yk_usbip_importers_close(&importers);
+    yk_usbip_importers_init(&importers, importers.env, &settings, importers.paths);
+    binder.is_inherited = true;
+    pass(1);
+}
+
+START_TEST(a_port_that_keeps_a_disk_explains_it_in_a_rotation_and_a_restart)
+{
+    start_rotation("new");
+    holder_keeps("devices");
+    drop_old_key();
+    pass(300);
+    ck_assert(!binder.items[0].abandoned && importers.imports[0].is_claimed);
+    restart();
+    pass(300);
+    ck_assert(!binder.items[0].abandoned && importers.imports[0].is_claimed);
+    ck_assert(importers.has_paired_port); /* or "reclaim" would take it */
+}
+END_TEST
+
+START_TEST(a_disk_of_another_source_explains_nothing)
+{
+    start_rotation("new");
+    holder_keeps("other");
+    drop_old_key();
+    pass(60);
+    ck_assert(binder.items[0].abandoned && !importers.imports[0].is_claimed);
+}
+END_TEST
+
+START_TEST(a_restart_clears_no_doubt)
+{
+    start_rotation("old");
+    drop_old_key();
+    pass(30);
+    restart();
+    ck_assert(!binder.items[0].abandoned);
+    pass(60);
+    ck_assert(binder.items[0].abandoned);
+}
+END_TEST
+
+START_TEST(a_start_with_another_key_ends_even_an_active_ports_import)
+{
+    start_rotation("new");
+    set_keys("newer", "");
+    restart();
+    ck_assert(binder.items[0].abandoned);
+    ck_assert_ptr_nonnull(strstr(logged, "it began with another site key or transport"));
+    ck_assert_str_ne(binder.keys[0], auth.key.fingerprint); /* until the import has ended */
+}
+END_TEST
+
+START_TEST(a_start_with_another_transport_ends_only_imports_of_its_own_devices)
+{
+    start();
+    import(1, "127.0.0.1", 1);
+    binder.items[1].hold = YK_USBIP_NOT_OURS;
+    set_keys("key", "");
+    pass(1);
+    restart();
+    ck_assert(!binder.items[0].abandoned);
+    settings.encrypt = true;
+    restart();
+    ck_assert(binder.items[0].abandoned && !binder.items[1].abandoned);
+}
+END_TEST
+
+START_TEST(a_restart_frees_a_device_that_no_port_claims)
+{
+    start();
+    pass(1);
+    holder.is_live = false; /* it restarts too */
+    pass(50);
+    ck_assert(importers.imports[0].is_claimed);
+    pass(10);
+    ck_assert(!importers.imports[0].is_claimed);
+    restart();
+    ck_assert(importers.imports[0].is_claimed); /* nobody was heard yet */
+    holder.is_live = true;
+    holder_finds_busy("1-1");
+    pass(13);
+    ck_assert(!importers.imports[0].is_claimed);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -438,6 +540,12 @@ int main(void)
         a_waiting_members_attempts_do_not_explain_the_import,
         a_device_that_another_program_has_bound_loses_its_socket,
         a_plain_source_ignores_a_rotation,
+        a_port_that_keeps_a_disk_explains_it_in_a_rotation_and_a_restart,
+        a_disk_of_another_source_explains_nothing,
+        a_restart_clears_no_doubt,
+        a_start_with_another_key_ends_even_an_active_ports_import,
+        a_start_with_another_transport_ends_only_imports_of_its_own_devices,
+        a_restart_frees_a_device_that_no_port_claims,
         NULL,
     };
 

@@ -520,12 +520,18 @@ static void start_flush(void)
     snprintf(action.entry->now.mount, sizeof action.entry->now.mount, "/mnt");
 }
 
-START_TEST(a_flush_that_hangs_ends_at_its_limit_and_delays_no_other_device)
+START_TEST(a_flush_that_hangs_delays_no_other_device_and_only_a_stop_ends_it)
 {
-    const yk_time limit = T0 + YK_USBIP_FLUSH_LIMIT;
+    const yk_time stop = T0 + 10 * YK_USBIP_FLUSH_LIMIT, limit = stop + YK_USBIP_FLUSH_LIMIT;
 
     start_flush();
     come_to_attach();
+    ck_assert_int_eq(yk_usbip_next_release(&reconciler, &seen, stop).what, YK_USBIP_WAIT);
+    ck_assert(yk_faults_equal(yk_usbip_verdict_faults(&reconciler, verdict()),
+                              YK_FAULTS(YK_FAULT_USB_DISK_BUSY)));
+    ck_assert_str_eq(text, "disk 1-2 at /mnt is still being flushed; wait until it has finished");
+    reconciler.goal = YK_USBIP_TO_STOP;
+    yk_usbip_want(&reconciler, &(struct yk_usbip_media){0}, stop);
     ck_assert_int_eq(yk_usbip_next_release(&reconciler, &seen, limit - 1).what, YK_USBIP_WAIT);
     ck_assert_int_eq(yk_usbip_next_release(&reconciler, &seen, limit).what, YK_USBIP_DETACH);
     ck_assert_str_eq(log_text, "1-2 was detached while mounted at /mnt without a complete flush "
@@ -536,6 +542,29 @@ START_TEST(a_flush_that_hangs_ends_at_its_limit_and_delays_no_other_device)
     ck_assert_ptr_nonnull(strstr(text, "without a complete flush"));
     yk_usbip_expire_notice(&reconciler, limit + YK_USBIP_NOTICE);
     ck_assert(!yk_faults_any(yk_usbip_verdict_faults(&reconciler, verdict())));
+}
+END_TEST
+
+START_TEST(a_flush_that_hangs_ends_at_its_limit_if_nothing_is_mounted)
+{
+    const yk_time limit = T0 + YK_USBIP_FLUSH_LIMIT;
+
+    start_flush();
+    reconciler.journal.entries[0].now.mount[0] = 0;
+    ck_assert_int_eq(yk_usbip_next_release(&reconciler, &seen, limit - 1).what, YK_USBIP_WAIT);
+    ck_assert_int_eq(yk_usbip_next_release(&reconciler, &seen, limit).what, YK_USBIP_DETACH);
+}
+END_TEST
+
+START_TEST(a_mounted_disk_is_given_up_when_its_source_has_another_address)
+{
+    const struct yk_usbip_media moved = {.count = 1, .targets = {{"10.77.0.9", 3240, 0, "1-2"}}};
+
+    start_flush();
+    reconciler.journal.entries[0].now.is_cut_off = true;
+    ck_assert_int_eq(yk_usbip_next_release(&reconciler, &seen, T0).what, YK_USBIP_WAIT);
+    yk_usbip_want(&reconciler, &moved, T0);
+    ck_assert_int_eq(yk_usbip_next_release(&reconciler, &seen, T0).what, YK_USBIP_DETACH);
 }
 END_TEST
 
@@ -684,6 +713,34 @@ START_TEST(a_dead_import_is_known_by_the_producers_list)
 }
 END_TEST
 
+START_TEST(a_plain_import_is_not_active_after_its_sources_absence_until_it_is_checked)
+{
+    begin();
+    ck_assert(yk_id_parse(&know(YK_USBIP_HELD, "1-1", 3)->terms.source, yk_slice_of("devices")));
+    see(3, YK_USBIP_IN_USE, "1-1", 1, 13);
+    want(1);
+    yk_usbip_follow_pairing(&reconciler, "devices", false, "");
+    expect(YK_USBIP_LIST, true, T0);
+    ck_assert_int_eq(verdict(), YK_REPORT_PENDING);
+    yk_usbip_listed(&reconciler, yk_slice_of(""));
+    ck_assert_int_eq(verdict(), YK_REPORT_ACTIVE);
+}
+END_TEST
+
+START_TEST(a_plain_import_does_not_serve_for_an_encrypted_source)
+{
+    const struct yk_usbip_media media = {
+        .is_encrypted = true, .count = 1, .targets = {target_of("1-1", 0)}};
+
+    begin();
+    know(YK_USBIP_HELD, "1-1", 3);
+    see(3, YK_USBIP_IN_USE, "1-1", 1, 13);
+    want(1);
+    yk_usbip_want(&reconciler, &media, T0);
+    expect(YK_USBIP_DETACH, false, T0);
+}
+END_TEST
+
 START_TEST(a_device_missing_for_a_moment_is_no_loss)
 {
     hold();
@@ -744,7 +801,9 @@ int main(void)
         imports_with_the_marks_of_0_6_0_stay_ours,
         a_busy_device_neither_delays_nor_releases_another,
         a_lost_device_does_not_wait_for_the_retry_of_a_failed_one,
-        a_flush_that_hangs_ends_at_its_limit_and_delays_no_other_device,
+        a_flush_that_hangs_delays_no_other_device_and_only_a_stop_ends_it,
+        a_flush_that_hangs_ends_at_its_limit_if_nothing_is_mounted,
+        a_mounted_disk_is_given_up_when_its_source_has_another_address,
         a_device_that_returns_to_the_list_is_flushed_again_before_its_detach,
         an_unreachable_host_releases_only_hid_devices_even_while_the_tool_runs,
         a_device_that_never_appears_is_let_go_and_told,
@@ -753,6 +812,8 @@ int main(void)
         who_may_not_attach_or_record_is_told_before_anything_is_done,
         a_tool_that_does_not_end_keeps_the_intent_for_later,
         a_dead_import_is_known_by_the_producers_list,
+        a_plain_import_is_not_active_after_its_sources_absence_until_it_is_checked,
+        a_plain_import_does_not_serve_for_an_encrypted_source,
         a_device_missing_for_a_moment_is_no_loss,
         what_cannot_be_seen_is_an_error_and_changes_nothing,
         the_imports_go_with_the_module,
