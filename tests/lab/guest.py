@@ -36,7 +36,7 @@ TABLET = {"driver": "usb-tablet"}
 MOUSE = {"driver": "usb-mouse"}
 HUB = {"driver": "usb-hub"}
 SERIAL = {"driver": "usb-serial", "chardev": "nothing", "always-plugged": True}
-STORAGE = {"driver": "usb-storage", "drive": "stick", "share-rw": True}
+STORAGE = {"driver": "usb-storage", "drive": "stick", "share-rw": True, "removable": True}
 STORAGE_TEXT = b"a block of the stick\n"
 
 
@@ -258,12 +258,12 @@ class Guest:
         wait_for(f"{self.name}: {what}", look, limit_s, lambda: repr(last[0]))
         return last[0].out
 
-    def drop_port(self, port):
-        """A firewall drops what arrives for this TCP port, until open_ports()."""
+    def drop_port(self, port, field="dport"):
+        """A firewall drops what arrives for this TCP port, or with "sport" from it, until open_ports()."""
         self.has_firewall = True
         self.run("modprobe nf_tables && nft 'add table ip lab; "
                  "add chain ip lab input { type filter hook input priority 0; }; "
-                 f"add rule ip lab input tcp dport {port} drop'")
+                 f"add rule ip lab input tcp {field} {port} drop'")
 
     def open_ports(self):
         if self.has_firewall:
@@ -274,16 +274,31 @@ class Guest:
 
     def restore_stick(self):
         """STORAGE_TEXT, then zeros."""
+        self.file_system = None
         with open(self.stick, "wb") as image:
             image.write(STORAGE_TEXT)
             image.truncate(STICK_MIB << 20)
 
-    def format_stick(self):
-        """Makes an ext4 file system, without a partition table. Faster than mkfs.ext4 in a guest."""
-        command(["mke2fs", "-F", "-t", "ext4", "-E", "lazy_itable_init=0", str(self.stick)])
+    def format_stick(self, file_system="ext4"):
+        """Makes an ext4 or vfat file system, without a partition table. Faster than mkfs in a guest."""
+        self.file_system = file_system
+        if file_system == "vfat":
+            command(["mkfs.fat", str(self.stick)])
+        else:
+            command(["mke2fs", "-F", "-t", "ext4", "-E", "lazy_itable_init=0", str(self.stick)])
+
+    def stick_damage(self):
+        """What fsck finds, or "" if the file system is intact and was cleanly unmounted."""
+        if self.file_system == "ext4" and "needs_recovery" in subprocess.getoutput(f"dumpe2fs -h '{self.stick}'"):
+            return "its journal needs recovery"
+        checker = ["fsck.fat", "-n"] if self.file_system == "vfat" else ["e2fsck", "-fn"]
+        done = subprocess.run([*checker, self.stick], capture_output=True, text=True, check=False)
+        return done.stdout + done.stderr if done.returncode != 0 else ""
 
     def read_stick(self, path):
         """A file as the next computer to mount the stick would find it, or b"" if there is none."""
+        if self.file_system == "vfat":
+            return subprocess.run(["mtype", "-i", self.stick, f"::{path}"], capture_output=True, check=False).stdout
         copy = self.stick.with_suffix(".copy")
         command(["cp", str(self.stick), str(copy)])
         command(["e2fsck", "-p", "-E", "journal_only", str(copy)])

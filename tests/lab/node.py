@@ -52,6 +52,12 @@ class Node:
         self.guest.run(f"kill {self.process}")
         self.wait_ended()
 
+    def restart(self):
+        """With the unit's RestartKillSignal."""
+        self.guest.run(f"kill -INT {self.process}")
+        self.wait_ended()
+        return self.start()
+
     def kill(self):
         self.guest.run(f"kill -9 {self.process}")
         self.wait_ended()

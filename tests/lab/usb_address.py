@@ -14,7 +14,7 @@ from usb_port import KEY_UP, KEYBOARD_ID, LONG_S, STICK_ID, TEXT, find_disk, hol
 
 LEASE = "10.77.0.13"
 FACTORY = "192.168.1.100"
-OUTAGE_S = 14  # longer than a port waits for its old address, and shorter than SCSI waits for a disk
+OUTAGE_S = 14  # longer than a port waits for its old address
 
 
 def set_addresses(guest: Guest, *addresses: str) -> None:

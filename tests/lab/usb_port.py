@@ -125,18 +125,15 @@ def test_a_stop_of_the_agent_flushes_a_disk_that_is_mounted_in_another_namespace
         screen.run(f"kill {holder}")
 
 
-def test_a_flush_to_a_source_that_is_gone_is_given_up_and_named(building, **driver):
+def test_a_flush_to_a_source_that_is_gone_is_given_up_only_by_a_stop(building, **driver):
     building.desk.format_stick()
     _, seat = paired(building, STICK_ID, **driver)
     with unwritten_file(building, "lost"):
         building.desk.cable(False)
-        seat.unpair()
-        says(
-            seat,
-            f"{STICK_ID} was detached while mounted at /mnt without a complete flush",
-            f"host {building.desk.address} is unreachable",
-        )
+        seat.unpair(wait="applied")
+        says(seat, f"disk {STICK_ID} at /mnt cannot be flushed while {building.desk.address} is unreachable")
         seat.stop()
+        seat.wait_log(f"at /mnt without a complete flush (host {building.desk.address} is unreachable)")
         building.screen.wait_for("the flush has ended", "! pidof yoke-agent")
         building.desk.cable(True)
 

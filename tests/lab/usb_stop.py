@@ -31,12 +31,13 @@ def test_a_file_survives_a_stop_a_change_an_upgrade_and_a_reboot_of_its_source(b
 
     def stop():
         devices.stop()
-        case.true("seat has flushed a disk that is still mounted" in devices.log(), "the source names the mount")
+        case.equal(desk.stick_damage(), "", "the stick's damage")
 
     def change():
         devices.config["driver"].update(usbipd=False, encrypt=True)  # for the remaining rounds
         devices.configure()
-        devices.stop()
+        desk.run(f"kill -INT {devices.process}")  # a restart that changes the transport is a stop
+        devices.wait_ended()
 
     def upgrade():
         desk.run("cd /usr/local/bin && cp yoke-agent new && mv new yoke-agent")
@@ -70,18 +71,19 @@ def test_a_rename_keeps_the_mount_and_a_restart_of_the_port_keeps_its_warning(bu
     wait_faults(seat)
 
 
-def test_a_disk_that_is_being_written_is_flushed_and_named(building):
+def test_a_program_that_opens_its_file_for_each_line_is_stopped_between_two(building):
     screen = building.screen
     building.desk.format_stick()
     devices, seat = paired(building, STICK_ID)
     with unwritten_file(building, "file"):
-        writer = screen.spawn("writer.log", "sh -c 'while echo more >>/mnt/growing; do usleep 20000; done'")
+        writer = screen.spawn("writer.log", "sh -c 'while echo more >>/mnt/growing; do echo more; usleep 20000; done'")
         screen.wait_for("the writer runs", "test -s /mnt/growing")
         devices.stop()
         expect_checksum(building, "file")
-        case.true("may be lost; see yoke why seat" in devices.log(), "the source warns")
-        screen.call(f"kill {writer}")
         screen.wait_for("the writer has ended", f"! kill -0 {writer}")
+        *written, refusal = screen.read("/run/writer.log").splitlines()
+        case.true("Read-only file system" in refusal, refusal)
+        case.equal(building.desk.read_stick("growing").decode().splitlines(), written, "the lines")
 
 
 def test_a_source_stops_and_warns_when_its_port_hangs_or_is_off(building):

@@ -19,7 +19,7 @@ ExecStart=/bin/sh -c 'exec guest-serve <>/dev/vport0p1 >&0'
 WantedBy=multi-user.target
 """
 NETWORK = "[Match]\nType=ether\n[Network]\nAddress={}/24\nGateway=10.77.0.254\nLinkLocalAddressing=no\n"
-MODULES = "modules.* kernel/drivers/usb kernel/fs/configfs"  # the initramfs loads the others
+MODULES = "modules.* kernel/drivers/usb kernel/fs/configfs kernel/fs/autofs"  # the initramfs loads the others
 STICKS = {"A1": "1", "B2": "2"}  # serial number: socket
 
 
