@@ -96,7 +96,7 @@ struct yk_usbip_binder {
     bool looked;  /* there was a scan already */
     /* Saving the journal failed in this attempt: devices are returned, but none are taken. */
     bool unwritable;
-    /* Saved: what the present imports may have been opened with (importers_keys.c). */
+    /* Saved: what the present imports may have been opened with (import_keys.h). */
     bool is_encrypted;
     char keys[2][YK_FINGERPRINT_SIZE];
     bool is_inherited; /* these are the previous run's */

@@ -1,15 +1,8 @@
-/* Ends the imports that a former key or transport has admitted.
- *
- * An encrypted link keeps its session keys. So when the source drops a site key, it doubts each
- * import, and ends it after YK_USBIP_PROOF_TIME unless a port with a remaining key explains it. The
- * port's last announcement counts even if it is offline, because its host may only be busy.
- *
- * Imports can also outlast the agent, so the journal has their keys and transport. A start with
- * another signing key or transport ends them at once. */
+#include "drivers/usbip/source/import_keys.h"
+
 #include "base/sysfs.h"
 #include "core/wire/times.h"
 #include "drivers/link/link.h"
-#include "drivers/usbip/source/importers_internal.h"
 
 /* A waiting port connects too, but not for longer than a handshake. */
 static void clear_doubts(void *context, const struct yk_driver_port *port)

@@ -1,9 +1,8 @@
-/* importers_internal.h - shared by importers.c and importers_keys.c. */
+/* survey.h - one update of the importers, and which connection or port may have which device. */
 #pragma once
 
 #include "drivers/usbip/source/importers.h"
 
-/* One update. */
 struct yk_usbip_survey {
     struct yk_usbip_importers *importers;
     struct yk_usbip_binder *binder;
@@ -17,9 +16,9 @@ struct yk_usbip_survey {
 bool yk_usbip_may_have(const struct yk_usbip_survey *survey,
                        const struct yk_usbip_connection *connection,
                        const struct yk_usbip_item *item);
+/* True for a port that has left this source, and keeps one of its disks until that is free. */
+bool yk_usbip_keeps_disk(const struct yk_usbip_survey *survey, const struct yk_driver_port *port);
 /* True when the port's last announcement accounts for the item's import. A connection from its
  * address counts once it has lasted `least`. */
 bool yk_usbip_port_explains(const struct yk_usbip_survey *survey, const struct yk_driver_port *port,
                             size_t item, yk_time least);
-/* Sets each import's `trust`, and ends those that have lost it. */
-void yk_usbip_check_keys(struct yk_usbip_survey *survey);
