@@ -7,8 +7,9 @@ import subprocess
 import api
 from backup_file import DATABASE, download, wait_ended
 from box_host import adopted_box
-from case import equal, true
+from case import equal, exits, true
 from continuing import PASSWORD, Owner, destroy, expect_refusal, new_box
+from host_restore import restore
 from lab import wait_for
 from uploads import FileSource
 
@@ -121,6 +122,44 @@ def test_switching_goes_on_and_an_unfinished_download_says_why(lab):
     box.cut_power()
     expect_cut(response)
     true("check its power" in wait_ended(owner, path)["problem"], "a box that goes off")
+
+
+def test_an_admin_who_is_deleted_gets_no_more_of_it(lab):
+    control, _, _, owner = start(lab)
+    control.call("PUT", "/accounts/installer", {"role": "admin", "password": PASSWORD})
+    path, _connection, response = begin(api.Client(control.host).sign_in(name="installer", password=PASSWORD))
+    owner.call("DELETE", "/accounts/installer")
+    expect_cut(response)
+    equal(wait_ended(owner, path)["state"], "failed", "the state")
+
+
+def test_a_restored_site_asks_for_a_backup_only_if_its_own_was_incomplete(lab):
+    def due():
+        return (control.call("GET", "/state")["boxes"]["recovery"]["due"] or {}).get("reason")
+
+    def restore_from(backup):
+        control.process.end()
+        exits(restore(control, backup.data, PASSWORD), 0, "the restore")
+        control.start().devices()
+
+    control, box, source, owner = start(lab)
+    control.call("PUT", "/accounts/installer", {"role": "admin", "password": PASSWORD})
+    control.call("DELETE", "/accounts/installer")
+    code = owner.call("POST", "/recovery-code", {"password": PASSWORD})["code"]
+    owner.call("PUT", "/recovery-code", {"code": code})
+    box.cut_power()
+    control.wait_heard(source.id, heard=False)
+    incomplete, prepared = download(owner, PASSWORD)
+    equal((prepared["complete"], due()), (False, "old-keys"), "without the box")
+    box.boot()
+    control.wait_heard(source.id)
+    wait_for("the box responds", lambda: "files" in owner.call("GET", f"/sources/{source.id}/files", None, None))
+    complete, _ = download(owner, PASSWORD)
+
+    restore_from(complete)
+    equal(due(), None, "the notice after the complete backup")
+    restore_from(incomplete)
+    equal(due(), "old-keys", "the notice after the incomplete backup")
 
 
 def test_a_damaged_database_leaves_the_uploads_in_it(lab):

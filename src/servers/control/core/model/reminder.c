@@ -5,7 +5,6 @@
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/recovery.h"
 
-#define ARCHIVE "archive"
 #define UNSAVED "unsaved_uploads"
 #define UNSAVED_RECORD "first"
 
@@ -98,7 +97,7 @@ static json_t *list_uploads(const struct yk_control *control)
 
 static bool has_unsaved_uploads(const struct yk_control *control)
 {
-    json_t *saved = json_object_get(record_of(control, ARCHIVE), "uploads");
+    json_t *saved = json_object_get(record_of(control, YK_REMINDER_ARCHIVE), "uploads");
     json_t *uploads = list_uploads(control);
 
     json_object_update(uploads, saved);
@@ -124,7 +123,7 @@ bool yk_reminder_is_overdue(const struct yk_control *control)
     const json_t *first = yk_record(control, UNSAVED, UNSAVED_RECORD);
 
     return first != nullptr && is_older(control, first, WEEK_MS) &&
-           is_older(control, record_of(control, ARCHIVE), 2 * WEEK_MS) &&
+           is_older(control, record_of(control, YK_REMINDER_ARCHIVE), 2 * WEEK_MS) &&
            has_unsaved_uploads(control);
 }
 
@@ -144,14 +143,16 @@ static bool has_admin_password(const struct yk_control *control)
     return false;
 }
 
-static bool is_listed(const struct yk_control *control, const char *list, enum yk_due reason)
+static json_t *entry_of(const struct yk_control *control, const char *list, enum yk_due reason)
 {
-    return yk_flag_of(json_object_get(record_of(control, YK_REMINDER), list), reasons[reason].name);
+    return json_object_get(json_object_get(record_of(control, YK_REMINDER), list),
+                           reasons[reason].name);
 }
 
 static bool applies(const struct yk_control *control, enum yk_due reason)
 {
     enum yk_recovery_state state = yk_recovery_state(control);
+    const json_t *archive = record_of(control, YK_REMINDER_ARCHIVE);
 
     switch (reason) {
     case YK_DUE_FORMER_ADMIN:
@@ -165,12 +166,12 @@ static bool applies(const struct yk_control *control, enum yk_due reason)
     case YK_DUE_OLD_KEYS:
     case YK_DUE_NEW_CODE:
     case YK_DUE_NEW_PASSWORD:
-        return is_listed(control, "outdated", reason);
+        return json_integer_value(entry_of(control, "outdated", reason)) >
+               yk_integer_of(archive, "changes");
     case YK_DUE_UPLOADS:
-        return is_older(control, record_of(control, ARCHIVE), WEEK_MS) &&
-               has_unsaved_uploads(control);
+        return is_older(control, archive, WEEK_MS) && has_unsaved_uploads(control);
     case YK_DUE_NO_COPY:
-        return is_older(control, record_of(control, ARCHIVE), MONTH_MS) &&
+        return is_older(control, archive, MONTH_MS) &&
                is_older(control, record_of(control, "download"), MONTH_MS) &&
                !yk_recovery_has_other_disk(control) && has_admin_password(control);
     case YK_DUE_NOTHING:
@@ -184,7 +185,7 @@ json_t *yk_reminder_view(const struct yk_control *control)
     enum yk_due due = 0;
 
     while (due != YK_DUE_NOTHING &&
-           (is_listed(control, "dismissed", due) || !applies(control, due))) {
+           (entry_of(control, "dismissed", due) != nullptr || !applies(control, due))) {
         due++;
     }
 
@@ -200,7 +201,8 @@ json_t *yk_reminder_view(const struct yk_control *control)
 
 bool yk_reminder_has_backup(const struct yk_control *control)
 {
-    return record_of(control, ARCHIVE) != nullptr || record_of(control, "download") != nullptr;
+    return record_of(control, YK_REMINDER_ARCHIVE) != nullptr ||
+           record_of(control, "download") != nullptr;
 }
 
 /* ---- changes */
@@ -210,7 +212,8 @@ void yk_reminder_outdate_backups(json_t *reminder, enum yk_due reason)
     assert(reasons[reason].is_urgent && !reasons[reason].needs_code);
     json_object_set_new(reminder, "changes", json_integer(yk_integer_of(reminder, "changes") + 1));
     json_object_del(reminder, "dismissed");
-    json_object_set(yk_object_in(reminder, "outdated"), reasons[reason].name, json_true());
+    json_object_set(yk_object_in(reminder, "outdated"), reasons[reason].name,
+                    json_object_get(reminder, "changes"));
 }
 
 bool yk_reminder_dismiss(json_t *reminder, const char *name)
@@ -237,12 +240,9 @@ void yk_reminder_backup_sent(struct yk_control *control, const json_t *mark, con
     json_t *archive = json_deep_copy(mark), *reminder = record_of(control, YK_REMINDER);
 
     add_digests(json_object_get(archive, "uploads"), files);
-    json_object_set_new(yk_records(control, YK_RECOVERY_COPY), ARCHIVE, archive);
-    yk_record_save(control, YK_RECOVERY_COPY, ARCHIVE);
-    if (yk_integer_of(mark, "changes") == yk_integer_of(reminder, "changes")) {
-        json_object_del(reminder, "outdated");
-        json_object_del(json_object_get(reminder, "dismissed"), reasons[YK_DUE_NO_COPY].name);
-        yk_record_save(control, YK_RECOVERY_COPY, YK_REMINDER);
-    }
+    json_object_set_new(yk_records(control, YK_RECOVERY_COPY), YK_REMINDER_ARCHIVE, archive);
+    yk_record_save(control, YK_RECOVERY_COPY, YK_REMINDER_ARCHIVE);
+    json_object_del(json_object_get(reminder, "dismissed"), reasons[YK_DUE_NO_COPY].name);
+    yk_record_save(control, YK_RECOVERY_COPY, YK_REMINDER);
     yk_record_show(control, YK_BOX_DISCOVERY, YK_BOX_DISCOVERY_RECORD);
 }

@@ -1,15 +1,16 @@
 /* reminder.h - why a new recovery code or a new backup is due. The page only shows the result.
  *
- *   recovery_copy    archive: time_ms and uploads (their digests), of the last complete one;
+ *   recovery_copy    archive: time_ms, changes and uploads (digests), of the last complete one;
  *                    download: time_ms, of the last backup that 0.10.0 or older was asked for;
- *                    reminder: changes (counts those that outdate all backups), outdated (the
- *                    reasons that the next backup ends), dismissed (reasons)
+ *                    reminder: changes (counts those that outdate all backups), outdated (for
+ *                    each reason, the count after its last change), dismissed (reasons)
  *   unsaved_uploads  first: time_ms, of the first upload that is in no backup */
 #pragma once
 
 #include "control/core/model/state.h"
 
 #define YK_REMINDER "reminder"
+#define YK_REMINDER_ARCHIVE "archive"
 
 /* In the order in which they are shown. */
 enum yk_due {
