@@ -163,15 +163,13 @@ bool yk_content_list_read(struct yk_content_list *list, const json_t *document)
 
 bool yk_content_fail_damaged(const struct yk_content_store *store)
 {
-    return yk_box_fail(
-        store->reply, YK_BOX_FAILED, NULL,
-        "this source's list of files is damaged or from a newer release; "
-        "restart the box, and update it. If this persists, delete "
-        "%s/.playlist.json on the box, which keeps the files; the control server restores "
-        "the names and times that it has saved. Or upload them to a new source before you remove "
-        "this one, "
-        "which deletes them",
-        store->folder);
+    return yk_box_fail(store->reply, YK_BOX_FAILED, NULL,
+                       "this source's list of files is damaged or from a newer release; "
+                       "restart the box, and update it. If this persists, delete "
+                       "%s/.playlist.json on the box, which keeps the files; the control server "
+                       "restores the names and times that it has saved. Or upload them to a new "
+                       "source before you remove this one, which deletes them",
+                       store->folder);
 }
 
 bool yk_content_load(struct yk_content_store *store, struct yk_content_list *list, const char *name)
