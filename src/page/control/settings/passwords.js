@@ -13,6 +13,13 @@ function passwordFields() {
   };
 }
 
+/** Asks again for the password of the account that is signed in. */
+function ownPasswordField() {
+  const password = forMember("password", inputOf({ type: "password", autocomplete: "current-password" }));
+  const account = inputOf({ autocomplete: "username", value: model.me.account, hidden: true }); // for password managers
+  return { parts: [account, labelled("Your password", password)], value: () => password.value };
+}
+
 /** @typedef {{password: string, old_password?: string}} PasswordChange */
 
 /**

@@ -93,8 +93,7 @@ const recoveryCode = (() => {
 
   /** @param {Due | null} [due] one that may not be in the model yet */
   function renew(due = recovery()?.due) {
-    const password = forMember("password", inputOf({ type: "password", autocomplete: "current-password" }));
-    const account = inputOf({ autocomplete: "username", value: model.me.account, hidden: true }); // for password managers
+    const password = ownPasswordField();
     const text = hasKey()
       ? "The old code ends when you print or confirm the new one."
       : "The code can sign in as admin, so enter your password again.";
@@ -102,11 +101,8 @@ const recoveryCode = (() => {
       due?.reason === "former-admin"
         ? " Because an admin has left, the boxes then get new keys, which all older backups lack. Download a new backup next."
         : "";
-    openDialog(
-      "Make a recovery code",
-      [make("p", "", text + keys), account, labelled("Your password", password)],
-      "Make code",
-      () => makeNew(password.value),
+    openDialog("Make a recovery code", [make("p", "", text + keys), ...password.parts], "Make code", () =>
+      makeNew(password.value()),
     );
   }
 
