@@ -134,7 +134,7 @@ def test_a_backup_without_one_of_three_boxes_says_so_and_restores_the_rest(lab):
     with make_browser(owner.laptop) as person:
         open_site(person, office)
         start_download(person, lab.dir / "downloads", PASSWORD)
-        person.wait_text("dialog[open]", "is incomplete. It lacks the files of Music.")
+        person.wait_text("dialog[open]", "is incomplete, so keep your older one. It lacks files of Music.")
         look(person, "backup-incomplete")
         backup = saved_backup(lab.dir / "downloads")
         true(backup.name.endswith("-incomplete.tar"), backup.name)
@@ -189,8 +189,17 @@ def test_files_that_changed_after_the_backup_are_listed_and_stay_out(lab):
         person.press(SUBMIT)
         person.wait_answer("Restored 1 file")
         start_download(person, lab.dir / "newer", PASSWORD)
-        person.wait_text("dialog[open]", "Keep your older backup too. This one lacks 2 files that were lost")
+        person.wait_text("dialog[open]", "so keep your older one. It lacks files of Food. 2 files were lost with a box")
+        true(saved_backup(lab.dir / "newer").name.endswith("-incomplete.tar"), "the name says so too")
+    equal(due_reason(owner), "lost-files", "the reminder")
+    for lost in owner.api.call("GET", f"/sources/{heir(menu.id, spare)}/files")["lost"]:
+        owner.api.call("DELETE", f"/sources/{heir(menu.id, spare)}/files/{lost['id']}")
+    wait_for("forgetting the files ends the reminder", lambda: due_reason(owner) != "lost-files")
     equal([file["name"] for file in playlist(owner.api, heir(menu.id, spare))], ["logo.png"], "the files")
+
+
+def due_reason(owner):
+    return (owner.api.call("GET", "/state")["boxes"]["recovery"]["due"] or {}).get("reason")
 
 
 def has_export_of(database, name):

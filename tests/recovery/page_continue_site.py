@@ -94,6 +94,7 @@ def test_a_backup_continues_the_site_and_the_new_box_replaces_the_old_one(lab):
         person.click("#again")
         person.wait_text("#summary", "No box of this site responds")
         equal(person.text("#start"), "Continue with a new site key", "the button")
+        equal(person.run("return document.activeElement.id"), "again", "what Enter presses")
         person.click("#start")
 
         person.wait("the sign-in page", lambda: person.text("#sign-in"))

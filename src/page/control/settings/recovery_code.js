@@ -116,7 +116,7 @@ const recoveryCode = (() => {
       total > 0 ? `${holders} of ${count(total, "box holds", "boxes hold")} the newest copy.` : "",
       ...problems.slice(0, 5),
       total > 0 && !is_current && problems.length === 0 ? "The last changes follow within a minute." : "",
-      needs_backup ? "No copy would outlive the server's disk, so download backups." : "",
+      needs_backup ? "If this server's disk dies, its copy is lost too, so download backups." : "",
     ]
       .filter(Boolean)
       .join(" ");

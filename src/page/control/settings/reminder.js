@@ -3,12 +3,14 @@
 /**
  * @typedef {object} Due
  * @property {string} reason
- * @property {"code" | "backup"} remedy
+ * @property {"code" | "backup" | "restore"} remedy
  * @property {boolean} is_urgent
  * @property {boolean} may_dismiss
  */
 
 const reminder = (() => {
+  const LABELS = { code: "Make a code", backup: "Download a backup", restore: "Restore from a backup" };
+
   // Before the boxes have new keys, an old backup could ask them for the new site key.
   const offersSiteKey = (/** @type {Due} */ due) => due.reason === "old-keys" && model.boxes?.adopted.length > 0;
 
@@ -33,6 +35,8 @@ const reminder = (() => {
   function remedy(due) {
     if (due.remedy === "code") {
       recoveryCode.renew(due);
+    } else if (due.remedy === "restore") {
+      restoreUploads();
     } else if (offersSiteKey(due)) {
       downloadBackup().addEventListener("close", offerSiteKey);
     } else {
@@ -57,7 +61,7 @@ const reminder = (() => {
     const dismiss = () => saveEdit("Dismissed the notice.", () => api("DELETE", pathOf("reminders", due.reason)));
     const isUrgent = due.is_urgent && !frame.read.has(notice); // it then covers the page's head
     const actions = {
-      [due.remedy === "code" ? "Make a code" : "Download a backup"]: () => remedy(due),
+      [LABELS[due.remedy]]: () => remedy(due),
       ...(offersSiteKey(due) && { "Site key": offerSiteKey }),
       ...(due.may_dismiss && { Dismiss: dismiss }),
       ...(isUrgent && !due.may_dismiss && { Later: () => frame.read.add(notice) }),

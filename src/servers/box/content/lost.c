@@ -57,11 +57,17 @@ void yk_lost_export(struct yk_box_reply *reply)
         if (store == NULL) {
             continue;
         }
+
+        size_t present = store->files.count;
+
         for (size_t k = 0; k < store->lost.count && store->files.count < YK_CONTENT_FILES_MAX;
              k++) {
             if (yk_lost_is_missing(store, &store->lost.items[k])) {
                 yk_lost_make_place(store, store->lost.items[k].name);
             }
+        }
+        if (store->files.count > present) {
+            json_object_set(node, "has_lost_files", json_true());
         }
         json_object_set_new(node, "playlist", yk_content_list_write(&store->files));
         yk_content_close(store);

@@ -11,7 +11,8 @@ bool yk_lost_is_missing(struct yk_content_store *store, const struct yk_content_
 struct yk_content_item *yk_lost_make_place(struct yk_content_store *store, const char *name);
 
 /* The network service's part of two requests that root has executed. The first adds each source's
- * `playlist` to the result of `export`. The second saves the playlist that `recreate` was given. */
+ * `playlist` to the result of `export`, and `has_lost_files` while some of its files are missing. The
+ * second saves the playlist that `recreate` was given. */
 void yk_lost_export(struct yk_box_reply *reply);
 void yk_lost_expect(const json_t *arguments, struct yk_box_reply *reply);
 

@@ -11,30 +11,39 @@
 static constexpr json_int_t WEEK_MS = 7 * 24 * 60 * YK_MINUTE_MS;
 static constexpr json_int_t MONTH_MS = 30 * 24 * 60 * YK_MINUTE_MS;
 
+enum remedy { BACKUP, CODE, RESTORE };
+
+static const char *const remedy_names[] = {
+    [BACKUP] = "backup", [CODE] = "code", [RESTORE] = "restore"};
+
 static const struct reason {
     const char *name, *notice;
-    bool needs_code; /* otherwise a backup */
+    enum remedy remedy;
     bool is_urgent;
     bool stays; /* it cannot be dismissed */
 } reasons[] = {
     [YK_DUE_FORMER_ADMIN] = {"former-admin",
                              "a former admin may have the recovery code or a backup, which can "
                              "still take over the site; make a new code",
-                             .needs_code = true, .is_urgent = true, .stays = true},
+                             .remedy = CODE, .is_urgent = true, .stays = true},
     [YK_DUE_OLD_KEYS] = {"old-keys",
                          "an admin has left, and all backups have the old recovery code and keys; "
                          "download a new backup",
                          .is_urgent = true, .stays = true},
+    [YK_DUE_LOST_FILES] = {"lost-files",
+                           "some uploaded files were lost with a box; restore them from a backup, "
+                           "or forget them under Content",
+                           .remedy = RESTORE, .stays = true},
     [YK_DUE_NO_CODE] = {"no-code",
                         "this site has no recovery code; make one, in case the password or the "
                         "first box is lost",
-                        .needs_code = true},
+                        .remedy = CODE},
     [YK_DUE_USED_CODE] = {"used-code", "the recovery code has been used; make a new one",
-                          .needs_code = true},
+                          .remedy = CODE},
     [YK_DUE_DISCARDED_CODE] = {"discarded-code",
                                "the recovery code has ended with the keys of the lost box; make a "
                                "new one",
-                               .needs_code = true},
+                               .remedy = CODE},
     [YK_DUE_NEW_CODE] = {"new-code",
                          "the new recovery code does not open older backups; download a new backup",
                          .is_urgent = true},
@@ -93,6 +102,20 @@ static json_t *list_uploads(const struct yk_control *control)
         }
     }
     return digests;
+}
+
+static bool has_lost_files(const struct yk_control *control)
+{
+    const char *id = nullptr;
+    json_t *node = nullptr;
+
+    json_object_foreach (yk_records(control, YK_BOX_NODES), id, node) {
+        if (yk_flag_of(json_object_get(node, "export"), "has_lost_files") &&
+            yk_device_find(control, id) != nullptr) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool has_unsaved_uploads(const struct yk_control *control)
@@ -157,6 +180,8 @@ static bool applies(const struct yk_control *control, enum yk_due reason)
     switch (reason) {
     case YK_DUE_FORMER_ADMIN:
         return yk_recovery_is_exposed(control);
+    case YK_DUE_LOST_FILES:
+        return has_lost_files(control);
     case YK_DUE_NO_CODE:
         return state == YK_RECOVERY_NONE && json_object_size(yk_records(control, YK_BOXES)) > 0;
     case YK_DUE_USED_CODE:
@@ -193,8 +218,8 @@ json_t *yk_reminder_view(const struct yk_control *control)
     json_t *view = due == YK_DUE_NOTHING
                        ? json_null()
                        : json_pack("{s:s, s:s, s:b, s:b}", "reason", reason->name, "remedy",
-                                   reason->needs_code ? "code" : "backup", "is_urgent",
-                                   reason->is_urgent, "may_dismiss", !reason->stays);
+                                   remedy_names[reason->remedy], "is_urgent", reason->is_urgent,
+                                   "may_dismiss", !reason->stays);
 
     return json_pack("{s:s?, s:o}", "notice", reason->notice, "due", view);
 }
@@ -209,7 +234,7 @@ bool yk_reminder_has_backup(const struct yk_control *control)
 
 void yk_reminder_outdate_backups(json_t *reminder, enum yk_due reason)
 {
-    assert(reasons[reason].is_urgent && !reasons[reason].needs_code);
+    assert(reasons[reason].is_urgent && reasons[reason].remedy == BACKUP);
     json_object_set_new(reminder, "changes", json_integer(yk_integer_of(reminder, "changes") + 1));
     json_object_del(reminder, "dismissed");
     json_object_set(yk_object_in(reminder, "outdated"), reasons[reason].name,
@@ -234,7 +259,7 @@ json_t *yk_reminder_mark(const struct yk_control *control)
                      list_uploads(control));
 }
 
-/* An export also lists files that were lost with a box, and may lack one that has just arrived. */
+/* An export may lack a file that has just arrived. */
 void yk_reminder_backup_sent(struct yk_control *control, const json_t *mark, const json_t *files)
 {
     json_t *archive = json_deep_copy(mark), *reminder = record_of(control, YK_REMINDER);

@@ -1,4 +1,4 @@
-/* reminder.h - why a new recovery code or a new backup is due. The page only shows the result.
+/* reminder.h - why a new recovery code, a new backup or a restore is due. The page only shows the result.
  *
  *   recovery_copy    archive: time_ms, changes and uploads (digests), of the last complete one;
  *                    download: time_ms, of the last backup that 0.10.0 or older was asked for;
@@ -16,6 +16,7 @@
 enum yk_due {
     YK_DUE_FORMER_ADMIN,
     YK_DUE_OLD_KEYS,
+    YK_DUE_LOST_FILES,
     YK_DUE_NO_CODE,
     YK_DUE_USED_CODE,
     YK_DUE_DISCARDED_CODE,
