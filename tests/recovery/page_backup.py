@@ -2,6 +2,7 @@
 
 import contextlib
 import itertools
+import re
 import sqlite3
 import time
 
@@ -12,7 +13,7 @@ import viewer
 from backup_dialogs import bad_files, look
 from backup_page import SUBMIT, choose_file, playlist, saved_backup, start_download, uploads_in
 from box_host import BoxHost
-from browser import ELEMENT
+from browser import ELEMENT, BrowserError
 from case import Skip, equal, true
 from content import IMAGE, VIDEO
 from continuing import PASSWORD, Owner, destroy, new_box
@@ -23,6 +24,7 @@ from page_continue_site import check_backup
 from remote_access import make_browser, start_proxy
 from replacement import driver, heir
 from uploads import FileSource
+from venue import SIZES, Person
 
 ENCODER = BUILD / "yoke-encoder"
 CAMERA = {
@@ -218,6 +220,27 @@ class Firefox(viewer.Firefox):
         script = "const e = document.querySelector(arguments[0]); return e?.checkVisibility() ? e : null"
         element = self.wait(selector, lambda: self.run(script, selector))
         self.call("WebDriver:ElementClick", id=element[ELEMENT])
+
+
+def test_the_download_works_on_a_new_connection_after_the_certificate_warning(lab):
+    """Streams occupy the idle connections, on which the certificate is not checked again."""
+    office = new_box(lab, "office")
+    owner = Owner(lab, office)
+    with Person(lab, owner.laptop, *SIZES[0], is_full=True) as person:
+        with contextlib.suppress(BrowserError):
+            person.open(f"https://{office.host.address}:9755/")
+        person.click("#details-button")
+        person.run("document.querySelector('#proceed-link').click()")
+        sign_in(person)
+        person.run("""const save = saveFromServer;
+            saveFromServer = async (path) => {
+              const streams = [1, 2, 3].map(() => new EventSource("api/v1/events"));
+              await Promise.all(streams.map((stream) => new Promise((done) => (stream.onopen = done))));
+              save(path);
+            }""")
+        start_download(person, lab.dir / "downloads", PASSWORD)
+        person.wait_answer("Backup sent")
+        true(re.fullmatch(r"yoke-backup-\d{4}-\d\d-\d\d.tar", saved_backup(lab.dir / "downloads").name), "its name")
 
 
 def test_the_download_works_in_firefox_and_behind_the_manuals_proxy(lab):

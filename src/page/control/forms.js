@@ -65,6 +65,15 @@ function saveFile(file, name) {
   setTimeout(() => URL.revokeObjectURL(link.href), KEEP_BLOB_MS);
 }
 
+/**
+ * Has the browser fetch an attachment, which may not fit into memory. Chromium does not apply an accepted
+ * certificate warning to a link with `download`, and a link without it would interrupt this page.
+ * @param {string} path below the API
+ */
+function saveFromServer(path) {
+  document.body.append(Object.assign(make("iframe"), { hidden: true, src: "api/v1" + path }));
+}
+
 // ---- fields
 
 const inputOf = (properties) => Object.assign(make("input"), { autocomplete: "off", ...properties });

@@ -42,16 +42,8 @@ const fileRow = (() => {
     );
   }
 
-  /**
-   * The browser fetches it, because a video may not fit into memory.
-   * @type {(playlist: Playlist, file: ContentFile) => void}
-   */
-  function download(playlist, file) {
-    Object.assign(make("a"), {
-      href: "api/v1" + contentPath(playlist.sourceId, "files", file.id, "download"),
-      download: file.name,
-    }).click();
-  }
+  /** @type {(playlist: Playlist, file: ContentFile) => void} */
+  const download = (playlist, file) => saveFromServer(contentPath(playlist.sourceId, "files", file.id, "download"));
 
   /** @type {(playlist: Playlist, file: ContentFile) => HTMLElement} */
   function secondsStepper(playlist, file) {
