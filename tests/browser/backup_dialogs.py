@@ -15,8 +15,8 @@ from uploads import FileSource
 from venue import SIZES, Venue
 
 LONG_NAME = "Menü " + "x" * 120 + ".png"
-HOLD_DOWNLOAD = "HTMLAnchorElement.prototype.click = function () { window.held = this; }"
-RELEASE_DOWNLOAD = "delete HTMLAnchorElement.prototype.click; held.click()"
+HOLD_DOWNLOAD = "const save = saveFromServer; saveFromServer = (path) => (window.release = () => save(path))"
+RELEASE_DOWNLOAD = "release()"
 
 
 def site_with_box(lab):

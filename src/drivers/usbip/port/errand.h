@@ -4,12 +4,12 @@
 
 #include <stdbool.h>
 
-#define YK_USBIP_MOUNT_TEXT_MAX 48
+#define YK_USBIP_MOUNT_TEXT_MAX 96
 
 struct yk_usbip_finding {
     int error;      /* 0 or an errno */
     bool is_sealed; /* a flush has succeeded, and left a file system read-only */
-    char in_use[YK_USBIP_MOUNT_TEXT_MAX]; /* with EBUSY: the mount point, escaped, or "" */
+    char in_use[YK_USBIP_MOUNT_TEXT_MAX]; /* with EBUSY: the mount point or device, escaped */
 };
 
 /* Calls `run` in a new process that has none of our descriptors. Returns the errand, which is a

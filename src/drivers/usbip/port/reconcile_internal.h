@@ -21,6 +21,8 @@ bool yk_usbip_is_wanted(const struct yk_usbip_reconciler *reconciler,
 /* True for an import from the paired source. */
 bool yk_usbip_is_paired_with(const struct yk_usbip_reconciler *reconciler,
                              const struct yk_usbip_entry *entry);
+/* Returns the mount point that was last found in use, else any, else "". */
+const char *yk_usbip_mount_of(const struct yk_usbip_entry *entry);
 /* True when it was last seen with a mount or another claim. */
 bool yk_usbip_is_mounted(const struct yk_usbip_entry *entry);
 void yk_usbip_wait_until(struct yk_usbip_action *action, yk_time until);

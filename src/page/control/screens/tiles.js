@@ -118,10 +118,11 @@ function drawTile(tile, { name, label, lead, screens, state, part }) {
   const marks = tileMarks(screens, state);
   const banners = marks.filter(({ kind }) => kind !== "lock").length;
   const volume = tileVolume(screens);
+  const isInUse = lead.shows !== null || (!isPicture(lead) && faultOf(lead)); // a USB port may keep a disk
   tile.findBy = name;
   updatePicture(
     tile.picture,
-    state.picture || state.severity === "red" || state.severity === "off" || lead.shows !== null
+    state.picture || state.severity === "red" || state.severity === "off" || isInUse
       ? state
       : { ...HEALTHY, label: "No source" },
     part,
