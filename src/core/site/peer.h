@@ -62,10 +62,10 @@ struct yk_peer {
     struct yk_traits traits;
     struct yk_setting_values settings; /* saved by the peer, as announced */
     int64_t message_end;
-    enum yk_message_style message_style;
     struct yk_pairing pairing;       /* only for consumers */
     struct yk_stream_address stream; /* from its media */
     struct yk_peer_link links[YK_PEER_INDEXES];
+    enum yk_message_style message_style;
     /* parts of `text`, in this order */
     uint16_t media_size, name_size, alias_size, err_size, evidence_size, message_size;
     uint8_t text[YK_FRAME_MAX - YK_ANN_OVERHEAD_MIN];

@@ -7,11 +7,11 @@
 #define YK_MODE_HZ_MAX 999
 #define YK_MODE_TEXT_MAX sizeof "65535x65535i@65535"
 
-/* A zeroed mode is none. */
+/* A zeroed mode is none. It is packed, because every peer has room for many. */
 struct yk_mode {
     uint16_t width, height;
-    uint16_t hz; /* rounded: 59.94 is 60 */
-    bool is_interlaced;
+    uint16_t hz : 15; /* rounded: 59.94 is 60 */
+    bool is_interlaced : 1;
 };
 
 static inline bool yk_mode_is_set(struct yk_mode mode)
