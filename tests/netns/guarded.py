@@ -13,6 +13,7 @@ from lab import BUILD, ROOT, command, wait_for
 PROGRAMS = ("yoke", "yoke-add", "yoke-agent", "yoke-change", "yoke-control", "yoke-relay",
             "yoke-replace", "yoke-scan", "yoke-snoop", "yoke-screen")
 OTHER_USER = 1234
+TAR, TAR_FUNCTIONS = "yoke-tar.so", 2  # it only wraps a library, so it shows fewer signs of hardening
 
 
 def built():
@@ -36,6 +37,14 @@ def everything_writable(pid):
     return b"".join(parts)
 
 
+def unchecked_calls(name):
+    """Returns the functions that it imports although the C library has a fortified variant."""
+    libc = re.search(r"libc\.so\.6 => (\S+)", command(["ldd", str(BUILD / name)])).group(1)
+    fortified = set(re.findall(r" __(\w+)_chk@", command(["readelf", "-W", "--dyn-syms", libc])))
+    case.true("memcpy" in fortified, f"the fortified functions of {libc}")
+    return fortified & set(re.findall(r"UND (\w+)@", command(["readelf", "-W", "--dyn-syms", str(BUILD / name)])))
+
+
 def test_programs_are_hardened(lab):
     case.need_plain_build("hardening")
     case.need_program("objdump")
@@ -45,12 +54,14 @@ def test_programs_are_hardened(lab):
                               "RELRO": r"GNU_RELRO",
                               "bound at start": r"BIND_NOW",
                               "stack protector": r"__stack_chk_fail",
-                              "fortify": r"__\w+_chk@GLIBC",
                               "no executable stack": r"GNU_STACK .* RW +0x"}.items():
             case.true(re.search(pattern, facts), f"{name}: {what} is missing")
+        case.true(re.search(r"__\w+_chk@GLIBC", facts) or (name == TAR and not unchecked_calls(name)),
+                  f"{name}: fortify is missing")
         if os.uname().machine == "x86_64":
             code = command(["objdump", "-d", "--no-show-raw-insn", "-j", ".text", str(BUILD / name)])
-            case.true(code.count("endbr64") >= 2 + 9,  # what every program begins with has two
+            own = TAR_FUNCTIONS if name == TAR else 9
+            case.true(code.count("endbr64") >= 2 + own,  # what every program begins with has two
                       f"{name}: its functions are no marked targets of branches (CET)")
 
 
