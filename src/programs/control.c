@@ -139,7 +139,8 @@ static bool act(const struct yk_control_config *config, const struct yk_options 
     }
     if (options->restore_from != NULL) {
         return yk_local_keep_stopped(why) &&
-               yk_restore_on_host(config->database, options->restore_from, why);
+               yk_restore_on_host(config->database, options->restore_from, options->old_accounts,
+                                  why);
     }
     if (options->make_certificate || options->renew_certificate || options->new_authority) {
         return change_certificate(&config->web, options, why);
@@ -157,11 +158,12 @@ static int run(const struct yk_options *options)
     if ((options->backup != NULL) + (options->restore_from != NULL) + options->link + makes +
                 options->starts + options->restores >
             1 ||
+        (options->old_accounts && options->restore_from == NULL) ||
         (options->keep_authority && !options->renew_certificate) ||
         (options->starts ? options->config != NULL : options->web_listen != NULL)) {
-        return yk_client_usage(
-            "no options, --start [--listen ADDR:PORT], --backup FILE, --restore-from FILE, --link, "
-            "--make-certificate, --renew-certificate [--keep-authority], --new-authority");
+        return yk_client_usage("no options, --start [--listen ADDR:PORT], --backup FILE, "
+                               "--restore-from FILE [--old-accounts], --link, --make-certificate, "
+                               "--renew-certificate [--keep-authority], --new-authority");
     }
     if (options->restores) {
         yk_restore_serve(stdin, stdout);

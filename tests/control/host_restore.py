@@ -38,13 +38,13 @@ def print_code(owner):
     return code
 
 
-def restore(control, data, secret=""):
+def restore(control, data, secret="", *options):
     file = control.host.lab.dir / "backup.tar"
     file.write_bytes(data)
     with tempfile.TemporaryFile() as typed:
         typed.write(f"{secret}\n".encode())
         typed.seek(0)
-        command = [agent.YOKE, "control", "--config", control.config_file, "--restore-from", file]
+        command = [agent.YOKE, "control", "--config", control.config_file, "--restore-from", file, *options]
         return agent.Result(control.host.call(command, agent.SANITIZER_ENV, stdin=typed), 0)
 
 

@@ -1,8 +1,10 @@
 """A restore from an old backup keeps the accounts of the boxes' newer copy."""
 
 from api import Client
-from case import equal, true
+from case import equal, exits, true
 from continuing import Owner, destroy, expect_refusal, new_box
+from control import Control
+from host_restore import keys_of, restore
 from lab import wait_for
 
 OLD, NEW = "until the handover", "a newer horse battery"
@@ -61,3 +63,25 @@ def test_deleted_accounts_and_old_passwords_stay_closed(lab):
     for name in ("installer", "planner", "chef"):
         true(not signs_in(owner, spare, name=name, password=OLD), f"{name}'s old password")
     true(not signs_in(owner, spare, recovery_code=owner.code), "a recovery code that was used")
+
+
+def test_a_host_with_a_shell_keeps_them_closed_too(lab):
+    *_, backup = site_with_later_changes(lab)
+    server = Control(lab.host("server"))
+    exits(restore(server, backup, "", "--old-accounts"), 0, "the restore of the backup's accounts")
+    true(("installer",) in keys_of(server.database, "accounts"), "the deleted account, on request")
+
+    result = restore(server, backup)
+    exits(result, 0, "the restore")
+    equal(
+        [line.strip() for line in result.out.splitlines() if line.endswith(" since the backup")],
+        [
+            f"{change} since the backup"
+            for change in ("cook: added", "chef: changed", "installer: deleted", "planner: deleted")
+        ],
+        "the differences",
+    )
+    equal({path.name for path in server.folder.iterdir()}, {"control.db", "control.db.replaced-1"}, "the files")
+    server.start()
+    for name, password, status in (("installer", OLD, 401), ("chef", OLD, 401), ("chef", NEW, 200)):
+        Client(server.host).call("POST", "/session", {"name": name, "password": password}, status)

@@ -143,8 +143,8 @@ struct yk_options {
     /* control, and the verbs that call it; NULL and 0: not given */
     const char *backup, *restore_from, *to, *reason, *screen, *search, *since, *rooms;
     bool off, previous, split, list, records, with_settings, with_channels, remove, end, follow;
-    bool starts, restores, link, make_certificate, renew_certificate, new_authority, keep_authority,
-        password, token;
+    bool starts, restores, old_accounts, link, make_certificate, renew_certificate, new_authority,
+        keep_authority, password, token;
     const char *web_listen;
     const char *preset, *on, *at, *night_until, *except, *exception, *exception_name;
     bool next, skip, restores_run;

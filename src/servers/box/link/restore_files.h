@@ -9,7 +9,8 @@
 #define YK_RESTORE_DATABASE YK_RESTORE_FOLDER "/control.db"
 #define YK_RESTORE_SUFFIX ".restored"
 #define YK_RESTORE_STAGED YK_RESTORE_DATABASE YK_RESTORE_SUFFIX
-#define YK_RESTORE_NEWER YK_RESTORE_DATABASE ".newer" /* a sealed copy, while it is compared */
+#define YK_RESTORE_NEWER_SUFFIX ".newer" /* a sealed copy, while it is compared */
+#define YK_RESTORE_NEWER YK_RESTORE_DATABASE YK_RESTORE_NEWER_SUFFIX
 /* Exists from when the control server finds that database damaged until it restarts. */
 #define YK_RESTORE_DAMAGE_MARK "/run/yoke-control/damaged"
 
