@@ -54,6 +54,7 @@ const reminder = (() => {
 
   /** @returns {object[]} bars, as in frame.js */
   function bars() {
+    /** @type {{notice?: string, due?: Due}} */
     const { notice, due } = model.boxes?.recovery ?? {};
     if (!due) {
       return [];
