@@ -61,14 +61,20 @@ class Site:
     def authority(self):
         return (self.folder / "authority.crt").read_text()
 
-    def accepts(self, authority, host=None, ahead_s=0):
-        """Would a tablet with this authority accept what is served, under this name or else the address?"""
+    def served(self):
+        """Returns the certificate, or None while the server does not listen."""
         try:
             with Client(
                 self.laptop, address=self.first.host.address, tls=ssl._create_unverified_context()
             ).connect() as link:
-                served = ssl.DER_cert_to_PEM_cert(link.getpeercert(True))
+                return ssl.DER_cert_to_PEM_cert(link.getpeercert(True))
         except OSError:
+            return None
+
+    def accepts(self, authority, host=None, ahead_s=0):
+        """Would a tablet with this authority accept what is served, under this name or else the address?"""
+        served = self.served()
+        if served is None:
             return False
         (self.lab.dir / "tablet.crt").write_text(authority)
         return (
@@ -235,7 +241,9 @@ def test_a_tablet_that_trusted_0_3_0_keeps_working(lab):
     address = site.first.host.address
     old = site.update_from_0_3_0(days=20)
     site.wait_accepted("the renewal", old, ahead_s=700 * DAY)
+    renewed = site.served()
     exits(site.first.yoke("control", "--make-certificate"), 0, "what 0.3.0's warning asked for")
+    wait_for("the server has reloaded, which ends its connections", lambda: site.served() not in (None, renewed))
     equal((site.authority(), site.hosts()), (old, {NAME: False, address: True}), "authority and hosts after the update")
     equal(
         (site.redirect(NAME), site.words()),
