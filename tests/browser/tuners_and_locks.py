@@ -1,8 +1,8 @@
-"""What the page says about channels, sources with nothing to show, and the runs that a lock stops."""
+"""What the page says about channels, sources with nothing to show, and the runs that a lock delays."""
 
 import time
 
-from case import equal
+from case import equal, true
 from venue import SIZES, Venue
 
 TILE = "[data-screen=bar-tv-1]"
@@ -60,11 +60,16 @@ def check_lock(venue, anna):
     )
     anna.select("bar-tv-1")
     anna.act("Lock")
-    anna.wait_text("dialog", "2 hours until HH:MM 4 hours until HH:MM Stops Match (HH:MM)")
-    anna.audit("the runs that a lock stops")
+    anna.wait_text("dialog", "2 hours until HH:MM 4 hours until HH:MM Delays Match (HH:MM) Stops the channel of Match")
+    anna.wait_text(".lock-times > :last-child", "Stops Match (HH:MM)")
+    anna.audit("the runs that a lock delays")
     anna.keys("Escape")
-    stopped = f"schedule Match at {time.strftime('%F %R', due)} will not change these screens or their TV channel"
-    for minutes, runs in (("240", [stopped]), ("120", [])):
+    run = f"schedule Match at {time.strftime('%F %R', due)}"
+    for minutes, runs in (
+        ("1440", [f"{run} will not change these screens or their TV channel"]),
+        ("240", [f"{run} will wait until the lock ends, but not change the TV channel"]),
+        ("120", []),
+    ):
         equal(
             venue.control.yoke("lock", "bar-tv-1", "--minutes", minutes).out.splitlines()[1:],
             runs,
@@ -128,3 +133,25 @@ def test_the_page_says_what_nobody_will_see(lab):
             check_recording,
         ):
             check(venue, anna)
+
+
+def test_next_runs_say_which_run_waits_for_a_lock(lab):
+    venue = Venue(lab, {"Bar": ["TV 1", "TV 2"]}, ["Sky", "Menu"], real=False)
+    venue.control.switch(["*"], "sky")
+    venue.call_as("Marc", "PUT", "/locks", {"screens": ["bar-tv-1"], "minutes": 240})
+    for name, source, seconds in (("Close", "menu", 70), ("Open", "sky", 3600)):
+        date, clock = time.strftime("%F %R", time.gmtime(time.time() + seconds)).split()
+        venue.put("salvos", name, lines=[{"screen": "*", "source": source}])
+        venue.put("schedules", name, salvo=name, date=date, times=[clock])
+    with venue.page(size=SIZES[2]) as anna:
+        anna.wait("the run", lambda: venue.control.call("GET", "/schedules/Close")["deferred"], 120)
+        anna.press("#next-run .run-words")
+        anna.wait_text("dialog", "Close waits for a lock Until HH:MM: Bar TV 1")
+        anna.wait_text("dialog", "Will wait for a lock on Bar TV 1")
+        anna.audit("a run that waits for a lock")
+        opening, closing = venue.control.yoke("schedule", "--next").out.splitlines()
+        true(opening.endswith("on 2 screens, will wait for a lock on 1"), opening)
+        true(closing.endswith("by a lock"), closing)
+        anna.keys("Escape")
+        venue.call_as("Marc", "DELETE", "/locks/bar-tv-1", {})
+        anna.wait_text(TILE, "Menu")

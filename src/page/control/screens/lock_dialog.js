@@ -1,6 +1,6 @@
 // lock_dialog.js - the dialog that locks the selected screens for a time, or unlocks them.
 
-/** @typedef {{title: string, time: number}} LockedRun */
+/** @typedef {{title: string, time: number, waits_until: number | null, stops_channel: boolean}} LockedRun */
 
 const LOCK_MINUTES = [30, 60, 120, 240, 480, 1440];
 
@@ -39,7 +39,7 @@ async function unlockScreens(screens, reason) {
 }
 
 /**
- * The scheduled runs that the longest lock would stop, earliest first; null if the server does not say.
+ * The scheduled runs that the longest lock would delay or stop, earliest first; null if the server does not say.
  * @param {string[]} screens
  * @returns {Promise<LockedRun[] | null>}
  */
@@ -49,14 +49,30 @@ async function runsStoppedByLock(screens) {
   return runs?.sort((a, b) => a.time - b.time) ?? null;
 }
 
-/** @type {(runs: LockedRun[], minutes: number) => HTMLElement | ""} */
-function stoppedRunsLabel(runs, minutes) {
-  const stopped = runs.filter(({ time }) => time < serverNow() + 60 * minutes);
-  const names = [...groupBy(stopped, (/** @type {LockedRun} */ run) => run.title)].map(
+/** @type {(verb: string, runs: LockedRun[]) => HTMLElement | ""} */
+function lockedRunsLabel(verb, runs) {
+  const names = [...groupBy(runs, (/** @type {LockedRun} */ run) => run.title)].map(
     ([title, own]) =>
       `${nameText(title)} (${own.length > 1 ? own.length + " runs from " : ""}${timeText(own[0].time)})`,
   );
-  return names.length > 0 ? make("small", "lock-stops", "Stops " + fewText(names)) : "";
+  return names.length > 0 ? make("small", "lock-stops", `${verb} ${fewText(names)}`) : "";
+}
+
+/** @type {(runs: LockedRun[], until: number) => (HTMLElement | "")[]} */
+function lockedRunsLabels(runs, until) {
+  const met = runs.filter(({ time }) => time < until);
+  const delayed = met.filter((run) => run.waits_until > until);
+  return [
+    lockedRunsLabel("Delays", delayed),
+    lockedRunsLabel(
+      "Stops the channel of",
+      delayed.filter((run) => run.stops_channel),
+    ),
+    lockedRunsLabel(
+      "Stops",
+      met.filter((run) => !delayed.includes(run)),
+    ),
+  ];
 }
 
 async function openLockDialog() {
@@ -76,7 +92,7 @@ async function openLockDialog() {
         }),
         make("span", "", minutes < 60 ? count(minutes, "minute") : count(minutes / 60, "hour")),
         make("small", "", "until " + timeText(serverNow() + 60 * minutes)),
-        stoppedRunsLabel(runs ?? [], minutes),
+        ...lockedRunsLabels(runs ?? [], serverNow() + 60 * minutes),
       ),
     ),
   );
@@ -91,7 +107,11 @@ async function openLockDialog() {
           times,
           runs?.length === 0
             ? ""
-            : make("p", "quiet", "Schedules skip locked screens, and do not catch up afterwards."),
+            : make(
+                "p",
+                "quiet",
+                "A scheduled run waits until the lock ends, for up to 12 hours. To cancel it, skip it under Next runs.",
+              ),
         ]
       : []),
     held.some(lockedOut) ? labelled("Reason for unlocking (shown to the lock's owner)", reason) : "",

@@ -3,7 +3,7 @@
 /**
  * @typedef {{schedule: string, title: string, due: number, due_local: string, time: number, time_local: string, today_from: number,
  *   status: "on-time" | "delayed" | "skipped", by: string | null, screens: string[], tuners: string[], watchers: string[], may_change: boolean,
- *   room?: string}} UpcomingRun `room` is the one that the list has limited it to
+ *   locked: string[], room?: string}} UpcomingRun `room` is the one that the list has limited it to
  * @typedef {{title: string, channels: {source: string, channel: string, cause: string, screens: string[]}[]}} MissedRun
  * @typedef {HTMLElement & {run: UpcomingRun}} RunRow
  * @typedef {"delay" | "skip" | "restore"} RunAction
@@ -26,6 +26,9 @@ const needsDate = (run) => run.time - serverNow() >= DATE_FROM_S;
 const isRunToday = (run) => !needsDate(run) && serverNow() >= run.today_from;
 
 /** @param {UpcomingRun} run */
+const waitsForLock = (run) => run.status === "delayed" && run.by === null;
+
+/** @param {UpcomingRun} run */
 function runTimeText(run) {
   return needsDate(run)
     ? "on " + localTimeText(run.time_local).replace(/ \d{4} /, " at ")
@@ -37,17 +40,34 @@ function runTimeText(run) {
  * @param {UpcomingRun} run
  */
 function shortRunTitle(run) {
+  if (waitsForLock(run)) {
+    return "waits for a lock";
+  }
   const when = runTimeText(run).replace(/^on \w+ /, "");
   return run.status === "skipped" ? "skipped " + when.split(" at ")[0] : isRunToday(run) ? "runs " + when : when;
 }
 
 /** @param {UpcomingRun} run */
-const runStatusText = ({ status, by }) => (status === "on-time" ? "" : `${capitalised(status)} by ${nameText(by)}`);
+function runStatusText(run) {
+  if (waitsForLock(run)) {
+    return "Until " + localClockText(run.time_local);
+  }
+  return run.status === "on-time" ? "" : `${capitalised(run.status)} by ${nameText(run.by)}`;
+}
+
+/** @param {UpcomingRun} run */
+function runDetail(run) {
+  const locked = waitsForLock(run) ? [] : run.screens.filter((id) => run.locked.includes(id));
+  const text = [runStatusText(run), screensText(run.screens)].filter(Boolean).join(": ");
+  return locked.length > 0 ? `Will wait for a lock on ${screensText(locked)}. ${text}` : text;
+}
 
 /** @param {UpcomingRun} run */
 const runWords = (run) => ({
   name: nameText(run.title),
-  title: `${run.status === "skipped" ? "is skipped" : "runs"} ${runTimeText(run)}`,
+  title: waitsForLock(run)
+    ? "waits for a lock"
+    : `${run.status === "skipped" ? "is skipped" : "runs"} ${runTimeText(run)}`,
 });
 
 /** @param {MissedRun} run */
@@ -189,7 +209,7 @@ function setRunButtons(row, run) {
   // The bar has room for two buttons, and they keep their places. One stray press there must not turn TVs off.
   setHidden(delay, !isOffered);
   setHidden(skip, !isOffered || status === "skipped" || (status === "delayed" && !isOverdue && row === nextRuns.bar));
-  setHidden(restore, !isOffered || status === "on-time" || (isOverdue && row === nextRuns.bar));
+  setHidden(restore, !isOffered || status === "on-time" || waitsForLock(run) || (isOverdue && row === nextRuns.bar));
   const isUsable = maySwitch() && run?.may_change && !nextRuns.isSending;
   setUsable(delay, isUsable && status !== "skipped");
   [skip, restore].forEach((action) => setUsable(action, isUsable));
@@ -238,10 +258,7 @@ function renderRunList() {
     (/** @type {UpcomingRun} */ run) => [run.schedule, run.due_local, run.screens[0]].join("\n"),
     () => createRunRow(make("div", "run-words")),
     (/** @type {RunRow} */ row, /** @type {UpcomingRun} */ run) => {
-      setRunWords(row, {
-        ...runWords(run),
-        detail: [runStatusText(run), screensText(run.screens)].filter(Boolean).join(": "),
-      });
+      setRunWords(row, { ...runWords(run), detail: runDetail(run) });
       setRunButtons(row, run);
     },
   );

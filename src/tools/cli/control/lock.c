@@ -25,15 +25,21 @@ static json_t *request_of(const struct yk_options *options, bool is_dry)
 }
 
 /* Prints nothing if the server refuses; the request for the lock then reports why. */
-static void print_stopped_runs(const struct yk_options *options)
+static void print_stopped_runs(const struct yk_options *options, double until)
 {
     struct yk_refusal why;
     json_t *answer = yk_client_ask("PUT", "/locks", request_of(options, true), &why), *run;
     size_t i;
 
     json_array_foreach (json_object_get(answer, "runs"), i, run) {
-        yk_print(stdout, "schedule %s at %s will not change these screens or their TV channel",
-                 yk_client_text(run, "schedule", ""), yk_client_text(run, "time_local", ""));
+        const char *fate = json_number_value(json_object_get(run, "waits_until")) <= until
+                               ? "will not change these screens or their TV channel"
+                           : json_is_true(json_object_get(run, "stops_channel"))
+                               ? "will wait until the lock ends, but not change the TV channel"
+                               : "will wait until the lock ends";
+
+        yk_print(stdout, "schedule %s at %s %s", yk_client_text(run, "schedule", ""),
+                 yk_client_text(run, "time_local", ""), fate);
     }
     json_decref(answer);
 }
@@ -67,7 +73,8 @@ static int run_lock(const struct yk_options *options)
         yk_print(stdout, "%s", yk_client_line(text, json_array_get(locks, i)));
     }
     if (!options->json && !options->end && status == YK_EXIT_OK) {
-        print_stopped_runs(options);
+        print_stopped_runs(options,
+                           json_number_value(json_object_get(json_array_get(locks, 0), "until")));
     }
     json_decref(all);
     return status;

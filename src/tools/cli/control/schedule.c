@@ -27,6 +27,7 @@ static void print_run(const char *label, const json_t *run)
     const char *by = yk_client_text(run, "by", NULL);
     size_t tuners = json_array_size(json_object_get(run, "tuners"));
     size_t count = json_array_size(json_object_get(run, "screens")) - tuners;
+    size_t locked = json_array_size(json_object_get(run, "locked"));
     char rest[YK_REFUSAL_MAX] = "";
 
     if (tuners > 0) {
@@ -34,9 +35,12 @@ static void print_run(const char *label, const json_t *run)
     }
     if (strcmp(status, "delayed") == 0) {
         yk_append(rest, sizeof rest, "", ", delayed from %s by %s",
-                  yk_client_text(run, "due_local", ""), by);
+                  yk_client_text(run, "due_local", ""), by != NULL ? by : "a lock");
     } else if (by != NULL) {
         yk_append(rest, sizeof rest, "", ", %s by %s", status, by);
+    }
+    if (locked > 0 && (by != NULL || strcmp(status, "on-time") == 0)) {
+        yk_append(rest, sizeof rest, "", ", will wait for a lock on %zu", locked);
     }
     yk_print(stdout, "%s: %s on %zu screen%s%s", label, yk_client_text(run, "time_local", ""),
              count, count == 1 ? "" : "s", rest);

@@ -41,7 +41,8 @@ static bool has_delayed_part(const struct run *run)
 {
     for (const struct run *earlier = timetable.runs; earlier <= run; earlier++) {
         EACH_PLACE (place, earlier->schedule == run->schedule ? EVERYWHERE : 0) {
-            if (earlier->turns[place].at > run_due(run)) {
+            if (earlier->turns[place].at > run_due(run) ||
+                earlier->turns[place].released_at > run_due(run)) {
                 return true;
             }
         }

@@ -1,5 +1,6 @@
 #include "change_laws.h"
 
+#include "core/wire/times.h"
 #include "orders.h"
 #include "run_laws.h"
 #include "timetable.h"
@@ -7,6 +8,8 @@
 static struct {
     int value;
     yk_time since;
+    yk_time
+        chosen_at; /* when a person asked for it, at the earliest; 0: it may be nobody's choice */
 } seen[BAR_NODES][ASPECTS];
 
 void change_laws_adopt(int place)
@@ -14,6 +17,7 @@ void change_laws_adopt(int place)
     for (enum aspect aspect = 0; aspect < ASPECTS; aspect++) {
         seen[place][aspect].value = venue_read(place, aspect);
         seen[place][aspect].since = bar.now;
+        seen[place][aspect].chosen_at = 0;
     }
 }
 
@@ -64,11 +68,40 @@ static bool has_watched(int screen, int source, yk_time since)
            seen[screen][SOURCE].since < since && venue.places[screen].installed_at < since;
 }
 
+/* Whether a later run, which was due when the order's lock ended, has another value. */
+static bool is_outdated(const struct order *order)
+{
+    int screen = order->place;
+
+    EACH_RUN (run) {
+        const struct turn *turn = &run->turns[screen];
+        int value = run->schedule->values[screen][order->aspect];
+
+        if (run > order->run && value != NOTHING && value != order->value && turn->has_come &&
+            turn->at < order->given_at && !turn->waits && !turn->is_lost &&
+            timetable_can_reach(run, screen)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const char *objection_to_waited(const struct order *order)
+{
+    if (seen[order->place][order->aspect].chosen_at > order->run->turns[order->place].at &&
+        seen[order->place][order->aspect].since < order->given_at) {
+        return "a-waiting-run-spares-a-change";
+    }
+    return is_outdated(order) ? "waiting-runs-make-no-detour" : NULL;
+}
+
 /* Returns the law that the order would break, or NULL. A channel changes all screens that show it. */
 static const char *objection_to(const struct order *order)
 {
     if (order->aspect != CHANNEL || order->who == NULL) {
-        return is_locked_against(order->place, order) ? "nobody-passes-a-lock" : NULL;
+        return is_locked_against(order->place, order)       ? "nobody-passes-a-lock"
+               : order->has_waited && order->aspect != TILE ? objection_to_waited(order)
+                                                            : NULL;
     }
     EACH_PLACE (screen, SCREENS) {
         const struct turn *turn = order->run != NULL ? &order->run->turns[screen] : NULL;
@@ -95,6 +128,7 @@ static void check_change(int place, enum aspect aspect, int value)
 {
     const char *law = "nothing-changes-unasked";
     const struct order *cause = NULL;
+    yk_time chosen_at = YK_TIME_NEVER;
     int causes = 0;
 
     history_trace("  %s has %s %d", id_of(place), venue_aspect_name(aspect), value);
@@ -108,11 +142,16 @@ static void check_change(int place, enum aspect aspect, int value)
         if (law == NULL) {
             cause = order;
             causes++;
+            chosen_at = order->run == NULL && order->who != NULL && order->value != ANYTHING
+                            ? yk_earlier(chosen_at, order->given_at)
+                            : 0;
         }
     }
     if (causes == 0) {
         history_fail(law, "%s got %s %d", id_of(place), venue_aspect_name(aspect), value);
     }
+    seen[place][aspect].chosen_at = chosen_at;
+    history_count(EVENT_RUN_AFTER_LOCK, causes == 1 && cause->has_waited);
     if (aspect == SOURCE) {
         run_laws_switched(causes == 1 ? cause->run : NULL, place);
     }

@@ -48,8 +48,7 @@ static void play_minute(yk_time minute, unsigned bustle)
     }
 }
 
-/* A schedule's problem ends with a run that works. */
-static void remove_all_causes(void)
+static void repair_all(void)
 {
     while (!mishaps_repair() || bar.now < (BUSY_MINUTES + 2) * MINUTE) {
         pass_until(bar.now + YK_SECOND);
@@ -61,6 +60,29 @@ static void remove_all_causes(void)
         change_laws_adopt(tuner);
         orders_add(tuner, CHANNEL, venue_read(tuner, CHANNEL), NULL, NULL);
     }
+}
+
+/* In the bustle, somebody has usually changed a screen before its lock ends. */
+static void play_party(void)
+{
+    yk_time minute = (bar.now + 25 * YK_SECOND) / MINUTE + 1;
+
+    staff_tidy_up();
+    for (size_t i = 0; i < SCHEDULES; i++) {
+        if (chance(600)) {
+            timetable_append(&timetable.schedules[i], (int)minute);
+        }
+    }
+    pass_until(minute * MINUTE - 10 * YK_SECOND);
+    staff_begin_party();
+    pass_until(minute * MINUTE + 10 * YK_SECOND);
+    staff_act_at_party();
+    pass_until(minute * MINUTE + 100 * YK_SECOND);
+}
+
+/* A schedule's problem ends with a run that works. */
+static void run_each_schedule(void)
+{
     for (size_t i = 0; i < SCHEDULES; i++) {
         yk_time minute = (bar.now + 5 * YK_SECOND) / MINUTE + 1;
 
@@ -89,7 +111,9 @@ void evening_run(uint64_t seed)
     for (yk_time minute = 1; minute <= BUSY_MINUTES; minute++) {
         play_minute(minute * MINUTE, bustle);
     }
-    remove_all_causes();
+    repair_all();
+    play_party();
+    run_each_schedule();
     for (yk_time repaired_at = bar.now; !alert_laws_are_over(repaired_at);) {
         pass_until(bar.now + 10 * YK_SECOND);
     }

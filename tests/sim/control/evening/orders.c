@@ -20,7 +20,7 @@ void orders_add(int place, enum aspect aspect, int value, const struct account *
 {
     assert(count < ORDERS_MAX);
     orders[count] = (struct order){
-        place, aspect, value, who, run, bar.now, bar.now + LIFETIME, newest[place][aspect]};
+        place, aspect, value, who, run, bar.now, bar.now + LIFETIME, newest[place][aspect], false};
     newest[place][aspect] = &orders[count++];
 }
 

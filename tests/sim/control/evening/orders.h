@@ -15,6 +15,7 @@ struct order {
     struct run *run;           /* NULL: by hand */
     yk_time given_at, expires_at;
     struct order *older; /* for the same place and aspect */
+    bool has_waited;     /* it is a run's, and the end of a lock has brought it */
 };
 
 #define EACH_ORDER(item, place, aspect)                                        \

@@ -139,6 +139,42 @@ static void check_ok(const struct run *run, int screen)
     history_count(EVENT_CHANNEL_CHECKED, is_in(TUNERS, values[SOURCE]));
 }
 
+/* A late run leaves a screen, and its wall, alone if a person has changed anything there. */
+static bool may_be_spared(const struct run *run, int screen)
+{
+    EACH_PLACE (place, timetable_unit(run, screen)) {
+        for (enum aspect aspect = SOURCE; aspect <= VOLUME; aspect++) {
+            EACH_ORDER (order, place, aspect) {
+                if (order->run == NULL && order->given_at >= time_of(run, screen)) {
+                    return true;
+                }
+            }
+        }
+    }
+    return false;
+}
+
+static void check_waited(struct run *run, int screen)
+{
+    struct turn *turn = &run->turns[screen];
+
+    if (!turn->has_met_lock || turn->waits || order_is_open(turn->order)) {
+        return;
+    }
+    turn->has_met_lock = false;
+    if (turn->is_skipped || turn->is_lost || !timetable_can_reach(run, screen) ||
+        may_be_spared(run, screen) || is_overruled(run, screen, screen, SOURCE) ||
+        is_overruled(run, screen, screen, TILE)) {
+        return;
+    }
+    for (enum aspect aspect = SOURCE; aspect <= TILE; aspect++) {
+        if (!has_value(run, screen, aspect)) {
+            fail("a-lock-only-delays-a-run", run, screen, aspect);
+        }
+    }
+    history_count(EVENT_WAIT_CHECKED, true);
+}
+
 /* A missed channel is a problem only until the schedule's next run. */
 static bool has_run_again(const struct run *run, yk_time since)
 {
@@ -231,6 +267,7 @@ void run_laws_check(void)
                 check_ok(run, screen);
             }
             check_alerted(run, screen);
+            check_waited(run, screen);
         }
         report->check_at = is_settled ? 0 : report->check_at;
     }

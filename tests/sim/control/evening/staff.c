@@ -100,9 +100,8 @@ static unsigned places_in(const json_t *answer, const char *member)
     return places;
 }
 
-static void lock(const struct account *who)
+static void lock_for(const struct account *who, int minutes)
 {
-    int minutes = 1 + roll(2);
     yk_time until = bar.now + (yk_time)minutes * MINUTE - YK_MS;
     unsigned screens = places_in(ASK("%s PUT /locks {'screens':['%s'],'minutes':%d}", who->name,
                                      select_screens(who).word, minutes),
@@ -112,6 +111,11 @@ static void lock(const struct account *who)
         venue.places[screen].lock = (struct lock){who, bar.now, until};
     }
     history_count(EVENT_LOCK, screens != 0);
+}
+
+static void lock(const struct account *who)
+{
+    lock_for(who, 1 + roll(2));
 }
 
 static void unlock(const struct account *who)
@@ -135,14 +139,15 @@ static struct run *pick_run(void)
     return NULL;
 }
 
-/* Restoring takes back a skip, or else the delay. */
+/* Restoring takes back a skip, or else the delay, but not the wait for a lock. */
 static void change_turn(struct run *run, int place, enum history_event action, int minutes)
 {
     struct turn *turn = &run->turns[place];
 
     if (action == EVENT_DELAY) {
+        turn->has_met_lock = false;
         turn->at = run_due(run) + (yk_time)minutes * MINUTE;
-    } else if (action == EVENT_RESTORE && !turn->is_skipped) {
+    } else if (action == EVENT_RESTORE && !turn->is_skipped && !turn->has_met_lock) {
         turn->at = bar.now > run_due(run) ? bar.now : run_due(run);
     }
     turn->is_skipped = action == EVENT_SKIP;
@@ -227,6 +232,9 @@ static void look(const struct account *who)
 static void limit_marc(bool is_limited)
 {
     MUST("root PUT /accounts/marc {'rooms':%s}", is_limited ? "['Lounge']" : "null");
+    venue.marc_limited_until = is_limited              ? YK_TIME_NEVER
+                               : venue.is_marc_limited ? bar.now
+                                                       : venue.marc_limited_until;
     venue.is_marc_limited = is_limited;
     history_count(EVENT_OWNER_LIMITED, is_limited);
 }
@@ -245,6 +253,19 @@ void staff_act(void)
     } else {
         actions[roll(sizeof actions / sizeof *actions)](who);
     }
+}
+
+void staff_begin_party(void)
+{
+    lock_for(&accounts[roll(ACCOUNTS)], 1);
+}
+
+void staff_act_at_party(void)
+{
+    static void (*const actions[])(const struct account *who) = {switch_screens, set_volume, unlock,
+                                                                 look};
+
+    actions[roll(sizeof actions / sizeof *actions)](&accounts[roll(ACCOUNTS)]);
 }
 
 void staff_tidy_up(void)

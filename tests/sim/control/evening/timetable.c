@@ -131,22 +131,45 @@ void timetable_append(const struct schedule *schedule, int minute)
     save_schedule(schedule);
 }
 
+unsigned timetable_unit(const struct run *run, int screen)
+{
+    return run->schedule->values[screen][TILE] != NOTHING ? WALL : ONLY(screen);
+}
+
+bool timetable_can_reach(const struct run *run, int screen)
+{
+    EACH_PLACE (place, timetable_unit(run, screen) | ONLY(run->schedule->values[screen][SOURCE])) {
+        if (venue.places[place].installed_at > run_due(run)) {
+            return false;
+        }
+    }
+    return run->schedule->owner != &accounts[MARC] || is_in(LOUNGE, screen) ||
+           venue.marc_limited_until < run_due(run);
+}
+
+static void order_screen(int screen, const int *values, const struct account *who, struct run *run)
+{
+    orders_add(screen, SOURCE, values[SOURCE], who, run);
+    orders_add(screen, TILE, values[TILE], who, run);
+    if (values[VOLUME] != NOTHING) {
+        orders_add(screen, VOLUME, values[VOLUME], who, run);
+    }
+    if (run != NULL) {
+        run->turns[screen].order = orders_newest(screen, SOURCE);
+    }
+}
+
 void timetable_order(const struct schedule *schedule, unsigned places, const struct account *who,
                      struct run *run)
 {
     EACH_PLACE (screen, places & who->screens) {
         /* A pattern stands for the screens of whoever runs it. */
         int line = schedule->naming == BY_PATTERN ? venue_next(schedule->places, 0) : screen;
-        const int *values = schedule->values[line];
 
         if (is_in(schedule->places, line)) {
-            orders_add(screen, SOURCE, values[SOURCE], who, run);
-            orders_add(screen, TILE, values[TILE], who, run);
+            order_screen(screen, schedule->values[line], who, run);
             history_count(EVENT_RUN_MEETS_LOCK,
                           run != NULL && bar.now < venue.places[screen].lock.until);
-        }
-        if (values[VOLUME] != NOTHING) {
-            orders_add(screen, VOLUME, values[VOLUME], who, run);
         }
     }
     /* A channel may go with any part of a delayed run. */
@@ -159,17 +182,44 @@ void timetable_lose_deferrals(int place)
 {
     EACH_RUN (run) {
         /* A wall is deferred only as a whole. */
-        unsigned places = run->schedule->values[place][TILE] != NOTHING ? WALL : ONLY(place);
-
-        EACH_PLACE (lost, places) {
+        EACH_PLACE (lost, timetable_unit(run, place)) {
             run->turns[lost].is_lost |= run->turns[lost].deferred_at != YK_TIME_NEVER;
         }
         run->has_come = false; /* it may yet be caught up */
     }
 }
 
+/* The end of a lock gives the screen what the run has for it, but tunes nothing. */
+static void follow_lock(struct run *run, int screen, bool is_locked)
+{
+    struct turn *turn = &run->turns[screen];
+
+    if (is_locked && turn->order != NULL && order_is_open(turn->order)) {
+        turn->waits = true;
+        turn->has_met_lock |= turn->order->given_at == bar.now;
+    } else if (!is_locked && turn->waits) {
+        turn->waits = false;
+        turn->released_at = bar.now;
+        if (turn->has_come || turn->is_lost) {
+            order_screen(screen, run->schedule->values[screen], run->schedule->owner, run);
+            for (enum aspect aspect = SOURCE; aspect <= VOLUME; aspect++) {
+                struct order *order = orders_newest(screen, aspect);
+
+                if (order != NULL && order->run == run && order->given_at == bar.now) {
+                    order->has_waited = true;
+                }
+            }
+        }
+    }
+}
+
 void timetable_advance(void)
 {
+    unsigned locked = 0;
+
+    EACH_PLACE (screen, SCREENS) {
+        locked |= bar.now < venue.places[screen].lock.until ? ONLY(screen) : 0;
+    }
     EACH_RUN (run) {
         unsigned places = 0;
 
@@ -189,6 +239,9 @@ void timetable_advance(void)
         run->has_come = run_due(run) <= bar.now;
         if (places != 0) {
             timetable_order(run->schedule, places, run->schedule->owner, run);
+        }
+        EACH_PLACE (screen, run->schedule->places & SCREENS) {
+            follow_lock(run, screen, (locked & timetable_unit(run, screen)) != 0);
         }
     }
 }

@@ -28,6 +28,10 @@ struct run {
         bool is_skipped, has_come;
         bool is_lost; /* a new device does not inherit a delay or skip, and may run on time */
         yk_time holds_until; /* a screen that is not in the run has delayed its channel; 0: no */
+        const struct order *order; /* the newest for the screen's source */
+        bool has_met_lock;         /* for certain, because that was there first */
+        bool waits;                /* it may have met a lock that still lasts */
+        yk_time released_at;       /* by the end of that lock */
     } turns[BAR_NODES];
 };
 
@@ -51,7 +55,11 @@ void timetable_save_presets(void);
 void timetable_append(const struct schedule *schedule, int minute);
 /* A new device has taken that place. */
 void timetable_lose_deferrals(int place);
-/* Notes the orders of the runs that have come due. */
+/* The screens that the run switches only together with this one. */
+unsigned timetable_unit(const struct run *run, int screen);
+/* Whether the run's owner has had the screen since the run was due, and its devices were there. */
+bool timetable_can_reach(const struct run *run, int screen);
+/* Notes the orders of the runs that have come due, or whose lock has ended. */
 void timetable_advance(void);
 /* Notes the orders of a preset for these places. `run` is NULL if it is run by hand. */
 void timetable_order(const struct schedule *schedule, unsigned places, const struct account *who,

@@ -48,6 +48,7 @@ extern struct venue {
     yk_time started_at; /* of the server; YK_TIME_NEVER: it is down */
     yk_time crashed_at;
     bool is_marc_limited; /* to the lounge */
+    yk_time marc_limited_until;
 } venue;
 
 static inline int venue_next(unsigned set, int from)

@@ -303,6 +303,8 @@ START_TEST(a_delayed_run_meets_locks_outages_and_failures_like_any_other)
     trace_reach("2027-01-16T01:30Z");
     SENT("tv-2>news");
     ck_assert_str_eq(LAST("close", "result"), "failed"); /* the Snug is still open */
+    trace_reach("2027-01-16T02:51Z");
+    SENT("tv-1>news tv-10>news");
 
     DOES("sam POST /schedules/close/delay {}", "tv-1 tv-2");
     trace_reach("2027-01-17T01:00Z");

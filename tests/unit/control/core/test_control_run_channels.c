@@ -470,7 +470,7 @@ START_TEST(a_slow_delayed_part_does_not_hide_a_locked_screen)
 {
     schedule_match();
     CALL(DEFER("delay", "Yard", ""), "sat> delayed");
-    CALL("marc PUT /locks {'screens':['tv-1']}", "ok");
+    CALL("marc PUT /locks {'screens':['tv-1'],'minutes':60}", "ok");
     run();
     bar_node("sat")->is_tuner_slow = true;
     run_at("2027-01-15T10:30Z");
@@ -523,6 +523,31 @@ START_TEST(a_run_that_a_crash_has_erased_still_needs_its_channel)
 }
 END_TEST
 
+/* The patio is offline, so the server waits before it catches up. */
+START_TEST(an_erased_run_needs_its_channel_on_screens_that_were_locked_or_switched_again)
+{
+    static const char *const calls[] = {"marc PUT /locks {'screens':['room:Bar']}",
+                                        SWITCH("marc", "room:Bar", "sat")};
+
+    for (size_t i = 0; i < sizeof calls / sizeof *calls; i++) {
+        schedule_match();
+        trace_leap("2027-01-15T09:59:58Z");
+        bar_node("sat")->is_tuner_slow = true;
+        pass_until_switched();
+        bar_node("sat")->traits.tuned.result = YK_TUNE_FAILED;
+        bar_describe("sat");
+        bar_power("patio", false);
+        trace_restart();
+        ck_assert_ptr_null(LAST("match", "result"));
+        ck_assert_int_eq(yk_integer_of(bar_wait(bar_call("%s", calls[i])), "status"), 200);
+        bar_power("patio", true);
+        pass(2 * NOTICED);
+        ON_CHANNEL("1");
+        POSTED(ALERT);
+    }
+}
+END_TEST
+
 START_TEST(a_run_is_saved_together_with_its_log_entry)
 {
     schedule_match();
@@ -563,6 +588,7 @@ int main(void)
         a_later_run_that_has_missed_its_channel_excuses_nothing,
         a_delayed_part_that_fails_in_another_way_continues_the_alert,
         a_run_that_a_crash_has_erased_still_needs_its_channel,
+        an_erased_run_needs_its_channel_on_screens_that_were_locked_or_switched_again,
         a_run_is_saved_together_with_its_log_entry,
         a_slow_delayed_part_does_not_hide_a_locked_screen,
         a_delayed_part_does_not_hide_screens_that_were_changed_since,

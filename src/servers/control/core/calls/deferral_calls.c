@@ -143,7 +143,8 @@ static bool check_time(const struct request *request)
 
 /* ---- the change */
 
-/* Restoring takes back a skip, or else the delay. If its time has passed, the run starts now. */
+/* Restoring takes back a skip, or else the delay. If its time has passed, the run starts now,
+ * unless it waits for a lock. */
 static struct yk_deferral changed(const struct request *request, struct yk_deferral deferral)
 {
     const struct yk_control *control = request->call->control;
@@ -151,13 +152,14 @@ static struct yk_deferral changed(const struct request *request, struct yk_defer
                          yk_zone_instant(yk_scheduler_zone(control), request->occurrence.due);
 
     if (request->action == DELAY) {
-        deferral.delay_ms = request->delay_ms;
-    } else if (request->action == RESTORE && !deferral.is_skipped) {
+        deferral = (struct yk_deferral){.delay_ms = request->delay_ms};
+    } else if (request->action == RESTORE && !deferral.is_skipped && deferral.lock == NULL) {
         deferral.delay_ms = !request->occurrence.has_started ? 0 : late_ms > 0 ? late_ms : 1;
     }
     deferral.is_skipped = request->action == SKIP;
     deferral.is_over = false;
-    deferral.by = request->call->rights.account;
+    deferral.by =
+        deferral.is_skipped || deferral.lock == NULL ? request->call->rights.account : NULL;
     return deferral;
 }
 

@@ -31,19 +31,22 @@ json_int_t yk_agenda_due_time(const struct yk_control *control, const struct yk_
 
 /* `rank` is the place of the schedule's name among all. */
 static struct yk_due_run run_of(const struct yk_zone *zone, const char *name, size_t rank,
-                                yk_local_time due, json_int_t delay_ms)
+                                yk_local_time due, struct yk_deferral part)
 {
     json_int_t due_ms = yk_zone_instant(zone, due);
     json_int_t position =
         due_ms - (yk_zone_reached(zone, due_ms) - due + 1) * SCHEDULES_MAX + (json_int_t)rank;
 
     /* A delayed run starts before those that are due at the same instant. */
-    return (struct yk_due_run){
-        .name = name,
-        .due = due,
-        .delay_ms = delay_ms,
-        .stamp = delay_ms > 0 ? due_ms + delay_ms - 2 * SCHEDULES_MAX + (json_int_t)rank : position,
-        .position = position};
+    return (struct yk_due_run){.name = name,
+                               .due = due,
+                               .delay_ms = part.delay_ms,
+                               .asked_ms = part.asked_ms,
+                               .has_met_lock = part.lock != NULL,
+                               .stamp = part.asked_ms > 0 ? due_ms + part.asked_ms -
+                                                                2 * SCHEDULES_MAX + (json_int_t)rank
+                                                          : position,
+                               .position = position};
 }
 
 static void append(struct yk_due_runs *runs, struct yk_due_run run)
@@ -74,7 +77,8 @@ static void add_delayed(struct yk_agenda *agenda, const struct yk_control *contr
         for (json_int_t delay_ms = yk_deferrals_next_delay(screens, 0);
              delay_ms > 0 && yk_deferral_time(zone, due, delay_ms) <= yk_control_wall_ms(control);
              delay_ms = yk_deferrals_next_delay(screens, delay_ms)) {
-            append(&agenda->runs, run_of(zone, entry->name, rank, due, delay_ms));
+            append(&agenda->runs,
+                   run_of(zone, entry->name, rank, due, yk_deferrals_find(screens, delay_ms)));
         }
     }
 }
@@ -102,7 +106,7 @@ static void add_on_time(struct yk_agenda *agenda, struct yk_control *control, co
         next_of_interest(&schedule, first_delayed, yk_schedule_start(control, &schedule));
 
     while (schedule.is_enabled && due <= now) {
-        struct yk_due_run run = run_of(zone, name, rank, due, 0);
+        struct yk_due_run run = run_of(zone, name, rank, due, (struct yk_deferral){});
 
         run.has_run = yk_handled_next(&schedule.handled, &schedule.timing, due - 1) != due;
         if (!run.has_run) {
@@ -166,10 +170,10 @@ bool yk_agenda_is_done(const struct yk_agenda *agenda)
     return agenda->runs.taken == agenda->runs.count;
 }
 
-/* Returns a new object with the screens that a run has not reached by now, and will not either. */
-static json_t *find_left_out(const struct yk_control *control, json_int_t serial, yk_local_time due)
+/* Finds the screens that a run has not reached by now: it will not either, or it is `pending`. */
+static void sort_deferred(const struct yk_control *control, json_int_t serial, yk_local_time due,
+                          json_t *left_out, json_t *pending)
 {
-    json_t *left_out = json_object();
     const char *id = NULL;
     json_t *value = NULL;
 
@@ -180,9 +184,10 @@ static json_t *find_left_out(const struct yk_control *control, json_int_t serial
             yk_deferral_time(yk_scheduler_zone(control), due, deferral.delay_ms) >
                 yk_control_wall_ms(control)) {
             json_object_set(left_out, id, json_true());
+        } else if (yk_deferral_is_waiting(&deferral)) {
+            json_object_set(pending, id, json_true());
         }
     }
-    return left_out;
 }
 
 static void plan(struct yk_agenda *agenda, struct yk_control *control, const struct yk_due_run *run)
@@ -191,8 +196,12 @@ static void plan(struct yk_agenda *agenda, struct yk_control *control, const str
     struct yk_switch *planned = yk_schedule_plan(control, &schedule);
 
     if (planned != NULL) {
-        planned->left_out = find_left_out(control, schedule.serial, run->due);
-        yk_later_add(agenda->later, planned, run->position, run->has_run);
+        json_t *pending = json_object();
+
+        planned->left_out = json_object();
+        sort_deferred(control, schedule.serial, run->due, planned->left_out, pending);
+        yk_later_add(agenda->later, planned, run->position, run->has_run, pending);
+        json_decref(pending);
         yk_switch_free(planned);
     }
 }

@@ -10,6 +10,8 @@ struct yk_due_run {
     const char *name; /* the key of its schedule */
     yk_local_time due;
     json_int_t delay_ms; /* above 0: it is only for the screens with this delay */
+    json_int_t asked_ms; /* the delay without the wait for a lock, which only makes a run late */
+    bool has_met_lock;
     /* For its settings: just before its time, and above that of every run before it, also of one at
      * the same instant. A setting with this stamp or a later one is therefore the work of a person,
      * or of this run before a restart. */

@@ -65,14 +65,11 @@ static bool is_set_since(const struct yk_setting_state *state, json_int_t reques
 {
     YK_EACH_SETTING (key, YK_LINE_SETTINGS) {
         const struct yk_setting_origin *origin = &state->origins[key];
-        /* The stamp of a run's channel is not its due time. */
-        json_int_t stamp = key == YK_SETTING_TV_CHANNEL && origin->panel == YK_PRESET_RUN_PANEL
-                               ? 0
-                               : (json_int_t)state->newest.stamps[key];
+        json_int_t stamp = (json_int_t)state->newest.stamps[key];
 
-        if ((stamp >= first_stamp && stamp <= last_stamp) ||
-            (origin->panel != 0 && origin->panel != YK_PRESET_RUN_PANEL &&
-             origin->request > request)) {
+        if (origin->panel != YK_PRESET_RUN_PANEL &&
+            ((stamp >= first_stamp && stamp <= last_stamp) ||
+             (origin->panel != 0 && origin->request > request))) {
             return true;
         }
     }

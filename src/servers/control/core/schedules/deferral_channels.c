@@ -58,11 +58,14 @@ json_t *yk_deferrals_bystanders(const struct yk_rights *rights, struct yk_target
     return screens;
 }
 
+/* For how long a deferral holds a channel. The wait for a lock does not. */
 static json_int_t length_of(const json_t *value)
 {
     struct yk_deferral deferral = yk_deferral_read(value);
 
-    return deferral.is_skipped ? INT64_MAX : deferral.is_over ? 0 : deferral.delay_ms;
+    return deferral.is_skipped                         ? INT64_MAX
+           : deferral.is_over || deferral.lock != NULL ? 0
+                                                       : deferral.delay_ms;
 }
 
 /* The deferral of the first screen that gets the source; NULL: it runs on time, or there is none. */
@@ -116,7 +119,7 @@ void yk_deferrals_put(json_t *deferred, const char *id, const struct yk_deferral
                             hold(value, length_of(own) <= length_of(value) ? own : NULL));
     } else if (scope == YK_DEFER_AS_BEFORE && is_held(old)) {
         json_object_set_new(deferred, id, hold(value, own));
-    } else if (length_of(value) > 0) {
+    } else if (length_of(value) > 0 || deferral->lock != NULL) {
         json_object_set(deferred, id, value);
     } else {
         json_object_del(deferred, id);

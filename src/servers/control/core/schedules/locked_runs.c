@@ -16,9 +16,9 @@ static json_int_t first_time(struct yk_control *control, struct yk_occurrence ru
         const char *id = yk_device_id(targets.list[i].screen);
         struct yk_deferral deferral = yk_deferral_read(json_object_get(deferred, id));
 
-        if (yk_flag_of(devices, id) && !deferral.is_skipped && deferral.delay_ms < delay_ms &&
+        if (yk_flag_of(devices, id) && !deferral.is_skipped && deferral.asked_ms < delay_ms &&
             (!run.has_started || yk_deferral_is_waiting(&deferral))) {
-            delay_ms = deferral.delay_ms;
+            delay_ms = deferral.asked_ms;
         }
     }
     return delay_ms < INT64_MAX ? yk_deferral_time(yk_scheduler_zone(control), run.due, delay_ms)
@@ -26,7 +26,7 @@ static json_int_t first_time(struct yk_control *control, struct yk_occurrence ru
 }
 
 static void add_runs(json_t *runs, struct yk_control *control, struct yk_timetable_entry *entry,
-                     const json_t *held, json_int_t until_ms)
+                     const json_t *screens, const json_t *sources, json_int_t until_ms)
 {
     struct yk_schedule schedule = yk_schedule_read(control, entry->name);
     yk_local_time next = yk_schedule_next(control, &schedule);
@@ -37,13 +37,19 @@ static void add_runs(json_t *runs, struct yk_control *control, struct yk_timetab
          run.entry != NULL && run.due <= end; run.due = yk_timing_next(&entry->timing, run.due)) {
         run.has_started = run.due < next;
 
-        json_int_t time_ms = first_time(control, run, held);
+        json_int_t screen_ms = first_time(control, run, screens);
+        json_int_t channel_ms = first_time(control, run, sources);
+        json_int_t time_ms = screen_ms < channel_ms ? screen_ms : channel_ms;
+        json_int_t missed_ms = yk_deferral_time(zone, run.due, YK_CATCH_UP_MS);
 
         if (time_ms < until_ms) {
-            json_array_append_new(runs, json_pack("{s:s, s:s, s:f, s:s}", "schedule", entry->name,
-                                                  "title", yk_schedule_title(control, entry->name),
-                                                  "time", (double)time_ms / 1000, "time_local",
-                                                  YK_LOCAL_TEXT(yk_zone_local(zone, time_ms))));
+            json_array_append_new(
+                runs,
+                json_pack("{s:s, s:s, s:f, s:s, s:o?, s:b}", "schedule", entry->name, "title",
+                          yk_schedule_title(control, entry->name), "time", (double)time_ms / 1000,
+                          "time_local", YK_LOCAL_TEXT(yk_zone_local(zone, time_ms)), "waits_until",
+                          screen_ms < until_ms ? json_real((double)missed_ms / 1000) : NULL,
+                          "stops_channel", channel_ms < until_ms));
         }
     }
 }
@@ -52,19 +58,19 @@ json_t *yk_locked_runs(const struct yk_rights *rights, json_t *screens, json_int
 {
     struct yk_control *control = rights->control;
     const struct yk_timetable *timetable = yk_scheduler_timetable(control);
-    json_t *runs = json_array(), *held = json_copy(screens), *value = NULL;
+    json_t *runs = json_array(), *sources = json_object(), *value = NULL;
     const char *id = NULL;
 
     json_object_foreach (screens, id, value) {
         const char *source = yk_route_goal(control, yk_device_find(control, id))->source.text;
 
         if (yk_sees_device(rights, yk_device_find(control, source))) {
-            json_object_set(held, source, json_true());
+            json_object_set(sources, source, json_true());
         }
     }
     for (size_t i = 0; i < timetable->count; i++) {
-        add_runs(runs, control, &timetable->entries[i], held, until_ms);
+        add_runs(runs, control, &timetable->entries[i], screens, sources, until_ms);
     }
-    json_decref(held);
+    json_decref(sources);
     return runs;
 }

@@ -1,4 +1,4 @@
-/* locked_runs.h - the scheduled runs that a lock would stop. */
+/* locked_runs.h - the scheduled runs that a lock would delay or stop. */
 #pragma once
 
 #include "control/core/model/rights.h"

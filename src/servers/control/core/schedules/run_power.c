@@ -142,7 +142,8 @@ bool yk_is_harmless_miss(struct yk_control *control, const char *name, const jso
     const char *id = NULL;
 
     json_object_foreach (powers, id, power) {
-        is_harmless = is_harmless && !has_stayed_on(control, yk_device_find(control, id), due_ms);
+        is_harmless = is_harmless && yk_record(control, "locks", id) == NULL &&
+                      !has_stayed_on(control, yk_device_find(control, id), due_ms);
     }
     json_decref(powers);
     return is_harmless;

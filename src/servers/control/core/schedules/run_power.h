@@ -16,5 +16,5 @@ struct yk_waiting_runs yk_waiting_runs(struct yk_control *control);
 bool yk_waiting_runs_only_switch_off(struct yk_control *control);
 /* True if an enabled schedule switches a TV on. It may have to plan all of them. */
 bool yk_has_opening(struct yk_control *control);
-/* True if the schedule's missed run `last` only switches off, and has left no TV on. */
+/* True if the schedule's missed run `last` only switches off, and has left no TV on or locked. */
 bool yk_is_harmless_miss(struct yk_control *control, const char *name, const json_t *last);

@@ -26,6 +26,7 @@
 #define YK_EXCEPTION_DATES "exception_dates"
 #define YK_FORMER_OWNER "former_owner" /* replaces `owner`; see yk_schedules_disown */
 #define YK_CATCH_UP_HOURS 12
+#define YK_CATCH_UP_MS (YK_CATCH_UP_HOURS * 60 * YK_MINUTE_MS)
 #define YK_DATE_MAX_DAYS 3660 /* from today */
 
 /* Valid until the records change. */

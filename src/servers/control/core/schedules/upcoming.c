@@ -61,14 +61,14 @@ static json_t *view_run(const struct yk_control *control, struct yk_occurrence o
                          : deferral->delay_ms > 0 ? "delayed"
                                                   : "on-time";
 
-    return json_pack("{s:s, s:s, s:f, s:s, s:f, s:s, s:f, s:s, s:s?, s:[], s:[], s:[], s:b}",
+    return json_pack("{s:s, s:s, s:f, s:s, s:f, s:s, s:f, s:s, s:s?, s:[], s:[], s:[], s:[], s:b}",
                      "schedule", occurrence.entry->name, "title",
                      yk_schedule_title(control, occurrence.entry->name), "due",
                      (double)yk_zone_instant(zone, occurrence.due) / 1000, "due_local",
                      YK_LOCAL_TEXT(occurrence.due), "time", (double)time_ms / 1000, "time_local",
                      YK_LOCAL_TEXT(yk_zone_local(zone, time_ms)), "today_from",
                      (double)yk_zone_instant(zone, midnight) / 1000, "status", status, "by",
-                     deferral->by, "screens", "tuners", "watchers", "may_change", false);
+                     deferral->by, "screens", "tuners", "watchers", "locked", "may_change", false);
 }
 
 static double time_of(const json_t *run)
@@ -106,6 +106,16 @@ static void add_device(json_t *run, const struct yk_rights *rights, const char *
     json_decref(watchers);
 }
 
+/* Whether the run waits for a lock on this screen, or will. */
+static bool meets_lock(const struct yk_control *control, const char *id, yk_local_time due,
+                       const struct yk_deferral *deferral)
+{
+    return !deferral->is_skipped &&
+           (deferral->lock != NULL ||
+            yk_integer_of(yk_record(control, "locks", id), "until_ms") >
+                yk_deferral_time(yk_scheduler_zone(control), due, deferral->delay_ms));
+}
+
 /* Screens that were deferred alike share an item. Returns true when it has added any. */
 static bool add_runs(json_t *runs, const struct yk_rights *rights, struct yk_occurrence occurrence)
 {
@@ -130,6 +140,10 @@ static bool add_runs(json_t *runs, const struct yk_rights *rights, struct yk_occ
             insert_by_time(runs, json_object_get(groups, key));
         }
         add_device(json_object_get(groups, key), rights, id, screens);
+        if (meets_lock(control, id, occurrence.due, &deferral)) {
+            json_array_append_new(json_object_get(json_object_get(groups, key), "locked"),
+                                  json_string(id));
+        }
         if (may_change) {
             json_object_set(json_object_get(groups, key), "may_change", json_true());
         }
@@ -294,7 +308,7 @@ json_t *yk_upcoming_deferred(const struct yk_rights *rights, const char *name)
         add_schedule(runs, rights, yk_occurrence_next(control, entry, 0));
     }
     for (size_t i = json_array_size(runs); i > 0; i--) {
-        if (yk_text_of(json_array_get(runs, i - 1), "by") == NULL) {
+        if (yk_text_is(yk_text_of(json_array_get(runs, i - 1), "status"), "on-time")) {
             json_array_remove(runs, i - 1);
         }
     }

@@ -164,8 +164,10 @@ static void apply_deferrals(const struct week *week, struct run *run)
     run->takes_effect = tally.delayed > 0;
     run->status = run->takes_effect ? "delayed" : "skipped";
     json_decref(run->text);
-    run->text =
-        json_sprintf("%s by %s", run->status, run->takes_effect ? tally.delay.by : tally.skip.by);
+    run->text = tally.delay.lock != NULL
+                    ? json_string("waits for a lock")
+                    : json_sprintf("%s by %s", run->status,
+                                   run->takes_effect ? tally.delay.by : tally.skip.by);
     run->place = run->time =
         yk_zone_local(week->zone, yk_deferral_time(week->zone, run->due, tally.delay.delay_ms));
 }

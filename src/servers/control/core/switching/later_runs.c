@@ -69,7 +69,8 @@ static void add_channel(json_t *later, const struct yk_switch_line *tuning, json
     }
 }
 
-void yk_later_add(json_t *later, const struct yk_switch *run, json_int_t position, bool has_run)
+void yk_later_add(json_t *later, const struct yk_switch *run, json_int_t position, bool has_run,
+                  const json_t *pending)
 {
     for (const struct yk_switch_line *line = run->lines; line != NULL; line = line->next) {
         if (yk_flag_of(run->left_out, line->screen.text)) {
@@ -80,7 +81,8 @@ void yk_later_add(json_t *later, const struct yk_switch *run, json_int_t positio
 
         /* It may be refused now only because the earlier run has not switched yet. */
         if (line->goes_back) {
-            add(wanted, has_run ? SOURCE : PREVIOUS, json_true(), position);
+            add(wanted, has_run && !yk_flag_of(pending, line->screen.text) ? SOURCE : PREVIOUS,
+                json_true(), position);
         } else if (line->result == YK_RESULT_OPEN && line->set == NULL) {
             add(wanted, SOURCE, picture_of(line), position);
         } else if (line->result == YK_RESULT_OPEN) {

@@ -12,8 +12,10 @@
 #define YK_DEFERRED "deferred"   /* and of one that somebody has delayed or skipped */
 
 /* Adds the open lines of a run, except those of its `left_out` screens. Runs may be added in any
- * order. One that `has_run` counts against the earlier runs that were delayed past it. */
-void yk_later_add(json_t *later, const struct yk_switch *run, json_int_t position, bool has_run);
+ * order. One that `has_run` counts against the earlier runs that were delayed past it, except on
+ * the `pending` screens, {SCREEN: true}, for which its own delayed part is due. */
+void yk_later_add(json_t *later, const struct yk_switch *run, json_int_t position, bool has_run,
+                  const json_t *pending);
 /* Skips the lines of the screens in `deferred`, which is {SCREEN: the reason as a sentence} or NULL. */
 void yk_later_defer(struct yk_switch *run, const json_t *deferred);
 /* Decides the open lines, or their keys, for which `later` has another value after `position`.
