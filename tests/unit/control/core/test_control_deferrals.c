@@ -117,6 +117,19 @@ START_TEST(a_delayed_part_does_not_hide_that_a_crash_has_cut_the_run_off)
 }
 END_TEST
 
+START_TEST(a_delayed_part_does_not_hide_a_room_that_the_owner_lacked_on_time)
+{
+    open_two_rooms();
+    DOES("sam POST /schedules/close/delay {}", "tv-1 tv-2");
+    CALL("root PUT /accounts/marc {'rooms':['Bar']}", "ok");
+    trace_reach("2027-01-16T01:00Z");
+    CALL("root PUT /accounts/marc {'rooms':null}", "ok");
+    trace_reach("2027-01-16T01:30Z");
+    SENT("tv-1>news tv-2>news");
+    ck_assert_str_eq(LAST("close", "result"), "partial");
+}
+END_TEST
+
 START_TEST(after_a_repair_only_the_delays_that_have_not_ended_run)
 {
     open_two_rooms();
@@ -445,6 +458,7 @@ int main(void)
     const TTest *const tests[] = {a_run_in_the_night_belongs_to_the_day_before,
                                   staff_delay_their_own_screens_and_the_others_run_on_time,
                                   a_delayed_part_does_not_hide_that_a_crash_has_cut_the_run_off,
+                                  a_delayed_part_does_not_hide_a_room_that_the_owner_lacked_on_time,
                                   after_a_repair_only_the_delays_that_have_not_ended_run,
                                   a_skip_is_no_failure_and_both_can_be_taken_back,
                                   an_open_page_follows_the_runs,

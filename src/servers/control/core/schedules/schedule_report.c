@@ -194,7 +194,8 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
     bool lacks_response = yk_unanswered_review(control, name);
 
     append_reasons(text, &run);
-    if (!run.is_last || run.tally.changed > 0) {
+    if (!run.is_last || run.tally.changed > 0 ||
+        (!run.has_run && json_object_size(json_object_get(progress, YK_LOST_SCREENS)) > 0)) {
         json_object_set(progress, "partial_due", json_object_get(last, "due"));
     }
     if (run.is_incomplete) {
