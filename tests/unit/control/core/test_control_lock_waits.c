@@ -155,7 +155,9 @@ START_TEST(it_spares_what_a_person_has_changed_since_its_time)
     open_bar();
     LOCK("room:Bar", 60);
     CALL(SWITCH("anna", "tv-1", "pc"), "tv-1>pc saved");
-    run_close();
+    trace_leap("2027-01-16T01:00Z"); /* a millisecond before */
+    bar_wait(bar_call("anna POST /switch {'screens':['tv-1'],'set':{'volume':40}}"));
+    pass(YK_SECOND);
     CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc saved");
     bar_set("tv-10", YK_SETTING_VOLUME, "40");
     pass(SETTLED);

@@ -59,13 +59,15 @@ static json_int_t request_at(const struct yk_timeline *timeline, const struct yk
     return request;
 }
 
-/* A change past control is dated by its stamp, one through control also by its request. */
+/* A change past control is dated by its stamp, one through control also by its request. One that is heard
+ * may be the run's own, which a crash has erased, and whose stamp is just before `due_ms`. */
 static bool is_set_since(const struct yk_setting_state *state, json_int_t request,
-                         json_int_t first_stamp, json_int_t last_stamp)
+                         json_int_t due_ms, json_int_t run_stamp, json_int_t last_stamp)
 {
     YK_EACH_SETTING (key, YK_LINE_SETTINGS) {
         const struct yk_setting_origin *origin = &state->origins[key];
         json_int_t stamp = (json_int_t)state->newest.stamps[key];
+        json_int_t first_stamp = origin->panel == 0 ? run_stamp : due_ms;
 
         if (origin->panel != YK_PRESET_RUN_PANEL &&
             ((stamp >= first_stamp && stamp <= last_stamp) ||
@@ -88,7 +90,7 @@ json_t *yk_changed_screens(struct yk_control *control, const struct yk_timeline 
         const struct yk_position *goal = yk_route_goal(control, *at);
 
         if ((goal->panel == YK_PRESET_RUN_PANEL ? goal->others : goal->request) > request ||
-            is_set_since(&(*at)->setting_state, request, stamp, last_stamp)) {
+            is_set_since(&(*at)->setting_state, request, due_ms, stamp, last_stamp)) {
             json_object_set(screens, yk_device_id(*at), json_true());
         }
     }

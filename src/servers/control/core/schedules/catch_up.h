@@ -26,6 +26,6 @@ void yk_timeline_begin(struct yk_timeline *timeline, const struct yk_control *co
 void yk_timeline_update(struct yk_timeline *timeline, const struct yk_control *control);
 
 /* Returns a new object {SCREEN: true} of the screens that anything but a schedule has switched
- * since `due_ms`, or has given a setting stamped `stamp` or later. */
+ * or set since `due_ms`. `stamp` is that of the run's settings. */
 json_t *yk_changed_screens(struct yk_control *control, const struct yk_timeline *timeline,
                            json_int_t due_ms, json_int_t stamp);
