@@ -108,6 +108,11 @@ static void step(struct power_rig *rig)
         struct yk_display_result result = respond(rig, rig->pending);
 
         rig->pending = YK_REQUEST_NONE;
+        if (result.is_accepted) {
+            rig->accepted_at = rig->now;
+        } else if (result.fault == YK_FAULT_DISPLAY_UNREACHABLE) {
+            rig->unreached_at = rig->now;
+        }
         yk_power_done(&rig->machine, &result, rig->now);
     }
     request = yk_power_next(&rig->machine, rig->now);

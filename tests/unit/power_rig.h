@@ -32,6 +32,7 @@ struct power_rig {
     yk_time settled_at;
     enum yk_display_request pending;
     yk_time answer_at;
+    yk_time accepted_at, unreached_at; /* the last request that ended so */
     unsigned counts[YK_REQUEST_INSPECT + 1];
     yk_time last_at[YK_REQUEST_INSPECT + 1];
     /* If set, called before each request is passed to the display. */

@@ -196,9 +196,39 @@ def expire(lab: Lab, power: str) -> tuple[Agent, Appliance]:
 
 def test_an_expired_off_is_dropped_without_a_fault(lab: Lab) -> None:
     tv, device = expire(lab, "off")
+    device.uptime = "0:01:30"
     tv.start().process.wait_log("the power command expired")
     case.equal(commands_so_far(tv, device), [], "commands")
     wait_display(tv, "unknown")
+
+
+def test_a_restart_does_not_hide_a_tv_that_has_stayed_on(lab: Lab) -> None:
+    tv, device = expire(lab, "off")
+    device.uptime = "900 days, 1:02:03"
+    wait_display(tv.start(), "unknown", "display-not-switched")
+    case.equal(commands_so_far(tv, device), [], "commands")
+
+
+def test_on_waits_for_hours_and_through_a_restart_for_a_receiver_and_for_a_command(lab: Lab) -> None:
+    clock, host, rack = Clock(lab, "site"), lab.host("agent"), Rack(lab.host("rack"))
+    socket, state = lab.dir / "socket", lab.dir / "state"
+    display = {"type": "command", "on": ["cp", str(socket), str(state)], "off": ["true"]}
+    tv = case.decoder(lab, "tv", host, start=False, driver={"type": "jap", "host": str(NETWORK[1]), "hdmi_input": 0})
+    sign = case.decoder(lab, "sign", host, start=False, more={"display": display})
+    for one in (tv, sign):
+        one.start(env=clock.env).yoke("set", one.id, "power=on", "--timeout", "40", env=clock.env)
+        wait_for("the command waits", lambda one=one: mark_of(one).get("expires_at"))
+    clock.leap(11 * 3600)
+    for one in (tv, sign):
+        one.stop()
+        one.start(env=clock.env)
+    wait_display(tv, "unknown", "device-offline")
+    wait_display(sign, "unknown", "display-control-failed")
+    device = rack.decoder()
+    socket.touch()
+    wait_for("both are on", lambda: device.cec == ["on"] and state.exists(), 60)
+    wait_display(tv, "unknown")
+    wait_display(sign, "unknown")
 
 
 def test_an_expired_off_is_a_fault_after_a_lost_network_but_not_after_a_power_cut(lab: Lab) -> None:

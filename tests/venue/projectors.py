@@ -186,6 +186,20 @@ def test_an_offline_projector_delays_no_switch_and_is_switched_when_it_returns(l
     case.equal(wait_display(tv, "on")["state"], "active", "the node's state")
 
 
+def test_a_projector_that_gets_its_power_hours_late_is_switched_on(lab: Lab) -> None:
+    clock, host = Clock(lab, "site"), lab.host("tv")
+    projector = Projector(host)
+    projector.close()
+    tv = case.decoder(lab, "tv", host, start=False, more={"display": projector.config(input="32")})
+    tv.start(env=clock.env).yoke("set", "tv", "power=on", "--timeout", "40", env=clock.env)
+    wait_display(tv, "unknown", "display-unreachable")
+    clock.leap(11 * 3600)
+    wait_display(tv, "unknown", "display-unreachable")
+    projector = Projector(host)
+    wait_display(tv, "on")
+    wait_for("the commands", lambda: projector.commands == ["POWR 1", "INPT 32"])
+
+
 def test_a_silent_projector_delays_neither_switch_nor_stop(lab: Lab) -> None:
     tv, projector = room(lab, Model(greeting=""))
     enc = case.encoder(lab)

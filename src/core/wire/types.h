@@ -46,6 +46,8 @@ static inline yk_time yk_time_of_ms(uint64_t ms)
 #define YK_LISTEN_TIME (2600 * YK_MS)
 #define YK_PEER_FORGET (24 * YK_HOUR)
 #define YK_INTENT_CACHE_TTL (24 * YK_HOUR)
+#define YK_POWER_ON_WAIT (12 * YK_HOUR) /* how long "on" waits for its display or receiver */
+#define YK_POWER_OFF_WAIT YK_HOUR       /* how long "off" waits for a receiver */
 #define YK_RETRY_MIN YK_SECOND
 #define YK_RETRY_MAX (30 * YK_SECOND)
 #define YK_REISSUE_MIN (200 * YK_MS)

@@ -55,7 +55,7 @@ struct yk_jap_controls {
     bool is_on;
     bool is_power_taken; /* the device has accepted the first "on" or "off" */
     bool was_off;        /* the last power command that it has accepted is "off" */
-    bool has_kept_power; /* its uptime reaches back to `heard_at` */
+    bool has_kept_power; /* its uptime reaches back to `heard_at`, or else to the command */
     yk_time heard_at;    /* its last description while no power command was pending; 0: none */
     yk_time power_expires_at;
     const struct yk_jap_power_step *power_step; /* the one in progress */

@@ -2,7 +2,8 @@
  *
  * Each new order starts one attempt: SWITCHING until the state is read back, then SELECTING the
  * input. Outside an attempt the display is only read, so a remote control has the last word. After
- * a boot, one attempt may restore the state in which the display was last seen. */
+ * a boot, one attempt may restore the state in which the display was last seen. An "on" that does not
+ * reach its display waits for it, and the attempt's time begins when the display responds. */
 #pragma once
 
 #include "core/node/rng.h"
@@ -17,8 +18,7 @@
 #define YK_POWER_LIMIT (120 * YK_SECOND)     /* of an attempt */
 #define YK_POWER_POLL (30 * YK_SECOND)       /* between reads at other times */
 #define YK_POWER_AUTO_DELAY (60 * YK_SECOND) /* auto: from unpairing to off */
-#define YK_POWER_QUEUE_LIMIT YK_HOUR       /* how long a driver may hold a command for its device */
-#define YK_POWER_START_UP (30 * YK_SECOND) /* a TV that was just woken may lose its input */
+#define YK_POWER_START_UP (30 * YK_SECOND)   /* a TV that was just woken may lose its input */
 /* From a boot, or the return of the network, until a display is restored. The control server waits
  * up to 90 s before it runs a missed schedule, and may boot more slowly than this host. */
 #define YK_POWER_BOOT_WAIT (150 * YK_SECOND)
@@ -46,7 +46,7 @@ enum yk_power_failure {
 struct yk_power_mark {
     struct yk_power_order order;
     bool is_confirmed;  /* the display was seen to follow it */
-    yk_time expires_at; /* while the command is queued; otherwise 0 */
+    yk_time expires_at; /* while the command is queued or waits; otherwise 0 */
     enum yk_power_failure failure;
     enum yk_power seen; /* ON or OFF, as last read after the order; UNSET: not known */
     uint32_t uptime_s;  /* of the receiver, as last read; at most YK_POWER_UPTIME_MAX_S */
@@ -67,13 +67,15 @@ struct yk_power_attempt {
     enum yk_power target; /* ON or OFF; UNSET before the first attempt */
     enum yk_power_phase phase;
     yk_time started_at, commanded_at;
+    yk_time timed_from;     /* its start, or the end of its wait */
     yk_time switched_on_at; /* its first command, if that was "on"; otherwise 0 */
     yk_time trusted_at;     /* until then, readings may still reflect the previous attempt */
     yk_time starting_until; /* until then, the input may be selected again */
     yk_time excused_until;  /* until then, it may fail all requests but "on" */
     unsigned commands, accepted, selections;
     bool is_restore;
-    bool wakes; /* the display was not known to be on */
+    bool is_waiting; /* for the display, until the mark expires */
+    bool wakes;      /* the display was not known to be on */
     bool is_last_accepted;
     bool has_reacted; /* the display was read at the target, or on its way there */
     bool lacks_input; /* it is on, and our input is not selected yet */
@@ -113,9 +115,9 @@ bool yk_power_set(struct yk_power_machine *machine, const struct yk_power_order 
 enum yk_display_request yk_power_next(struct yk_power_machine *machine, yk_time now);
 void yk_power_done(struct yk_power_machine *machine, const struct yk_display_result *result,
                    yk_time now);
-/* The time at which a driver must drop the command that is being started. A restart of the agent
- * does not extend it. */
-yk_time yk_power_expiry(const struct yk_power_machine *machine, yk_time now);
+/* The time at which the attempt's command is dropped if it has not been delivered. A restart of the
+ * agent does not extend it. */
+yk_time yk_power_expiry(const struct yk_power_machine *machine);
 /* The driver has sent the queued command, or has given up. */
 void yk_power_dequeued(struct yk_power_machine *machine);
 /* The driver reports that its last command has failed. */

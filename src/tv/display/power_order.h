@@ -17,6 +17,11 @@ static inline enum yk_power yk_power_order_target(const struct yk_power_order *o
     return order->power == YK_POWER_ON || order->is_paired ? YK_POWER_ON : YK_POWER_OFF;
 }
 
+static inline yk_time yk_power_order_wait(const struct yk_power_order *order)
+{
+    return yk_power_order_target(order) == YK_POWER_ON ? YK_POWER_ON_WAIT : YK_POWER_OFF_WAIT;
+}
+
 static inline bool yk_power_order_equal(const struct yk_power_order *a,
                                         const struct yk_power_order *b)
 {

@@ -19,7 +19,7 @@ void yk_power_mark_boot(struct yk_power_mark *mark, const struct yk_power_order 
                                        .seen = yk_power_order_target(&order),
                                        .uptime_s = YK_POWER_UPTIME_MAX_S};
     }
-    mark->expires_at = is_unsent ? now + YK_POWER_QUEUE_LIMIT : 0;
+    mark->expires_at = is_unsent ? now + yk_power_order_wait(&mark->order) : 0;
     mark->booted_at = now;
 }
 

@@ -130,14 +130,10 @@ START_TEST(without_read_back_only_a_restarted_receiver_gets_the_order_again)
     static const struct {
         uint32_t before_s, after_s;
         unsigned responds_after_s, commands;
-    } cases[] = {{DAYS_S, DAYS_S + 90, 1, 0},
-                 {DAYS_S, 40, 1, 1},
-                 {DAYS_S, 90, 1000, 1},
-                 {DAYS_S, 7200, 1, 0},
-                 {100, 160, 1, 0},
-                 {100, 40, 1, 1},
-                 {DAYS_S, 90, 4000, 0},
-                 {UINT32_MAX, UINT32_MAX, 1, 0}};
+    } cases[] = {
+        {DAYS_S, DAYS_S + 90, 1, 0}, {DAYS_S, 40, 1, 1},     {DAYS_S, 90, 1000, 1},
+        {DAYS_S, 7200, 1, 0},        {100, 160, 1, 0},       {100, 40, 1, 1},
+        {DAYS_S, 90, 43000, 1},      {DAYS_S, 90, 43200, 0}, {UINT32_MAX, UINT32_MAX, 1, 0}};
 
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         power_rig_open(&rig, (struct power_model){.queues = true}, false, 1);
@@ -172,6 +168,24 @@ START_TEST(an_order_that_was_never_sent_is_sent_after_the_wait)
         ck_assert_uint_eq(power_rig_commands(&rig), 0);
         power_rig_run(&rig, YK_HOUR);
         ck_assert_uint_eq(rig.counts[YK_REQUEST_ON], 1);
+    }
+}
+END_TEST
+
+START_TEST(a_restored_on_waits_for_its_display_only_if_that_is_the_order)
+{
+    for (enum yk_power order = YK_POWER_ON; order <= YK_POWER_AUTO; order++) {
+        evening((struct power_model){}, order, true);
+        rig.model.broken = YK_FAULT_DISPLAY_UNREACHABLE;
+        for (int boots = 0; boots < 2; boots++) {
+            boot(false);
+            power_rig_run(&rig, YK_HOUR);
+            power_rig_restart(&rig, false);
+            power_rig_run(&rig, 7 * YK_HOUR);
+        }
+        rig.model.broken = YK_FAULT_NONE;
+        power_rig_run(&rig, YK_HOUR);
+        ck_assert(rig.is_on == (order != YK_POWER_OFF));
     }
 }
 END_TEST
@@ -229,6 +243,7 @@ int main(void)
         a_display_that_was_silent_or_disobedient_is_left_alone,
         without_read_back_only_a_restarted_receiver_gets_the_order_again,
         an_order_that_was_never_sent_is_sent_after_the_wait,
+        a_restored_on_waits_for_its_display_only_if_that_is_the_order,
         without_any_mark_the_order_stands_for_the_last_state,
         the_longest_mark_and_one_of_release_0_2_0_are_read,
         NULL,

@@ -219,10 +219,11 @@ START_TEST(a_restart_repeats_a_queued_command_with_its_expiry_until_it_was_sent)
         power_rig_open(&rig, (struct power_model){.queues = true}, false, 1);
         power_rig_pair(&rig, cases[i].is_paired);
         set_and_run(cases[i].power, SECONDS(600));
-        expiry = rig.last_at[cases[i].request] + SECONDS(3600);
+        expiry =
+            rig.machine.attempt.started_at + (cases[i].request == YK_REQUEST_ON ? 12 : 1) * YK_HOUR;
         for (unsigned commands = 2; commands <= 3; commands++) {
             power_rig_restart(&rig, false);
-            ck_assert_uint_eq(yk_power_expiry(&rig.machine, rig.now), expiry);
+            ck_assert_uint_eq(yk_power_expiry(&rig.machine), expiry);
             power_rig_run(&rig, YK_POWER_SPREAD);
             ck_assert_uint_eq(rig.counts[cases[i].request], commands);
         }
@@ -239,7 +240,7 @@ START_TEST(a_new_order_does_not_inherit_the_expiry_of_a_queued_one)
     power_rig_open(&rig, (struct power_model){.queues = true}, false, 1);
     set_and_run(YK_POWER_OFF, 2 * YK_HOUR);
     power_rig_set(&rig, YK_POWER_OFF);
-    ck_assert_uint_eq(yk_power_expiry(&rig.machine, rig.now), rig.now + YK_HOUR);
+    ck_assert_uint_eq(yk_power_expiry(&rig.machine), rig.now + YK_HOUR);
 }
 END_TEST
 
@@ -331,12 +332,129 @@ START_TEST(failures_are_reported_and_a_late_return_is_not_switched)
         OPEN(.broken = faults[i]);
         set_and_run(YK_POWER_ON, SECONDS(6));
         EXPECT(YK_DISPLAY_UNKNOWN, faults[i]);
-        power_rig_run(&rig, YK_HOUR);
+        power_rig_run(&rig, SECONDS(114));
         ck_assert_uint_le(power_rig_commands(&rig), 14);
+        power_rig_run(&rig,
+                      faults[i] == YK_FAULT_DISPLAY_PASSWORD ? 0 : 12 * YK_HOUR - SECONDS(120));
+        EXPECT(YK_DISPLAY_UNKNOWN, faults[i]);
         rig.model.broken = YK_FAULT_NONE;
         power_rig_run(&rig, YK_POWER_POLL);
         EXPECT(YK_DISPLAY_OFF, YK_FAULT_DISPLAY_NOT_SWITCHED);
     }
+}
+END_TEST
+
+/* A display without power is unreachable, or its command fails. */
+static const struct {
+    enum yk_fault fault;
+    bool can_read;
+} absences[] = {{YK_FAULT_DISPLAY_UNREACHABLE, true},
+                {YK_FAULT_DISPLAY_CONTROL_FAILED, true},
+                {YK_FAULT_DISPLAY_CONTROL_FAILED, false}};
+
+static void open_absent(size_t kind)
+{
+    power_rig_open(&rig,
+                   (struct power_model){.broken = absences[kind].fault, .transition = SECONDS(90)},
+                   absences[kind].can_read, 1);
+}
+
+START_TEST(on_waits_for_its_display_and_then_leaves_it_to_the_remote_control)
+{
+    for (size_t i = 0; i < 2 * sizeof absences / sizeof *absences; i++) {
+        bool can_read = absences[i / 2].can_read;
+
+        open_absent(i / 2);
+        power_rig_pair(&rig, true);
+        set_and_run(i % 2 == 0 ? YK_POWER_ON : YK_POWER_AUTO, YK_HOUR);
+        memset(rig.counts, 0, sizeof rig.counts);
+        power_rig_run(&rig, 11 * YK_HOUR - SECONDS(60));
+        EXPECT(YK_DISPLAY_UNKNOWN, absences[i / 2].fault);
+        ck_assert(!yk_power_is_undelivered(&rig.machine));
+        ck_assert_uint_eq(rig.counts[YK_REQUEST_ON] + rig.counts[YK_REQUEST_READ], 11 * 120 - 2);
+
+        rig.model.broken = YK_FAULT_NONE;
+        power_rig_run(&rig, SECONDS(80));
+        EXPECT(can_read ? YK_DISPLAY_CHANGING : YK_DISPLAY_UNKNOWN, YK_FAULT_NONE);
+        power_rig_run(&rig, SECONDS(80));
+        EXPECT(can_read ? YK_DISPLAY_ON : YK_DISPLAY_UNKNOWN, YK_FAULT_NONE);
+        ck_assert(rig.is_on && rig.has_input == can_read);
+
+        power_rig_press(&rig, false);
+        power_rig_restart(&rig, false);
+        power_rig_run(&rig, YK_HOUR);
+        ck_assert(!rig.is_on);
+    }
+}
+END_TEST
+
+START_TEST(a_restart_neither_ends_the_wait_nor_extends_it)
+{
+    for (size_t i = 0; i < 2 * sizeof absences / sizeof *absences; i++) {
+        bool is_late = i % 2 != 0;
+
+        open_absent(i / 2);
+        set_and_run(YK_POWER_ON, 6 * YK_HOUR);
+        power_rig_restart(&rig, false);
+        power_rig_run(&rig, 6 * YK_HOUR - (is_late ? 0 : SECONDS(60)));
+        EXPECT(YK_DISPLAY_UNKNOWN, absences[i / 2].fault);
+        rig.model.broken = YK_FAULT_NONE;
+        power_rig_run(&rig, YK_HOUR);
+        ck_assert(rig.is_on == !is_late);
+    }
+}
+END_TEST
+
+START_TEST(a_wait_also_ends_while_the_agent_is_stopped)
+{
+    open_absent(0);
+    set_and_run(YK_POWER_ON, YK_HOUR);
+    rig.now += 11 * YK_HOUR;
+    rig.model.broken = YK_FAULT_NONE;
+    power_rig_restart(&rig, false);
+    power_rig_run(&rig, YK_HOUR);
+    EXPECT(YK_DISPLAY_OFF, YK_FAULT_DISPLAY_NOT_SWITCHED);
+}
+END_TEST
+
+START_TEST(off_ends_the_wait_and_does_not_wait_itself)
+{
+    for (size_t i = 0; i < 2 * sizeof absences / sizeof *absences; i++) {
+        bool is_in_use = i % 2 != 0;
+
+        open_absent(i / 2);
+        set_and_run(YK_POWER_ON, YK_HOUR);
+        set_and_run(YK_POWER_OFF, YK_POWER_LIMIT);
+        rig.model.broken = YK_FAULT_NONE;
+        rig.is_on = is_in_use;
+        power_rig_restart(&rig, false);
+        power_rig_run(&rig, YK_HOUR);
+        ck_assert(rig.is_on == is_in_use);
+    }
+}
+END_TEST
+
+START_TEST(a_late_display_that_ignores_on_gets_it_for_two_minutes)
+{
+    open_absent(0);
+    set_and_run(YK_POWER_ON, YK_HOUR);
+    rig.model = (struct power_model){.ignores = true};
+    rig.counts[YK_REQUEST_ON] = 0;
+    power_rig_run(&rig, YK_HOUR);
+    ck_assert_uint_eq(rig.counts[YK_REQUEST_ON], 12);
+    EXPECT(YK_DISPLAY_OFF, YK_FAULT_DISPLAY_NOT_SWITCHED);
+}
+END_TEST
+
+START_TEST(an_accepted_on_does_not_wait_for_a_display_that_vanishes)
+{
+    OPEN(.ignores = true);
+    set_and_run(YK_POWER_ON, SECONDS(5));
+    rig.model.broken = YK_FAULT_DISPLAY_UNREACHABLE;
+    power_rig_run(&rig, YK_HOUR);
+    rig.model = (struct power_model){};
+    power_rig_run(&rig, YK_HOUR);
+    EXPECT(YK_DISPLAY_OFF, YK_FAULT_DISPLAY_NOT_SWITCHED);
 }
 END_TEST
 
@@ -493,6 +611,12 @@ int main(void)
         a_display_that_reports_nothing_is_unknown_and_gets_two_commands,
         silence_after_off_is_no_fault,
         failures_are_reported_and_a_late_return_is_not_switched,
+        on_waits_for_its_display_and_then_leaves_it_to_the_remote_control,
+        a_restart_neither_ends_the_wait_nor_extends_it,
+        a_wait_also_ends_while_the_agent_is_stopped,
+        off_ends_the_wait_and_does_not_wait_itself,
+        a_late_display_that_ignores_on_gets_it_for_two_minutes,
+        an_accepted_on_does_not_wait_for_a_display_that_vanishes,
         a_refused_input_stays_a_fault_although_the_display_is_on,
         a_status_that_fails_is_no_fault_for_30_seconds_after_on,
         a_display_that_goes_deaf_soon_after_it_reported_on_stays_on,

@@ -20,7 +20,8 @@ static struct world {
     uint64_t seed;
     yk_time on_until, off_from, off_until; /* when commands are allowed */
     yk_time restore_from, restore_until;   /* likewise for either command, after a boot */
-    bool is_over;                          /* the time for the current order has passed */
+    yk_time on_since; /* the order or boot after which "on" may wait; 0: none */
+    bool is_over;     /* the time for the current order has passed */
 } world;
 
 static uint64_t roll(uint64_t count)
@@ -40,6 +41,7 @@ static void allow_commands(void)
     yk_time now = world.rig.now;
 
     world.is_over = false;
+    world.on_since = wants_on() ? now : 0;
     if (wants_on()) {
         world.on_until = now + YK_POWER_LIMIT;
         world.off_until = 0;
@@ -54,8 +56,22 @@ static void allow_commands(void)
     }
 }
 
+/* Until the display accepts something, each request that does not reach it gives "on" more time. */
+static void allow_waiting(void)
+{
+    const struct power_rig *rig = &world.rig;
+
+    if (world.on_since != 0 && rig->accepted_at <= world.on_since &&
+        rig->unreached_at >= world.on_since &&
+        (rig->unreached_at < world.on_until || rig->unreached_at < world.restore_until)) {
+        world.on_until = rig->unreached_at + YK_POWER_POLL + YK_POWER_CHECK + YK_POWER_LIMIT;
+        world.is_over = false;
+    }
+}
+
 static void check_request(struct power_rig *rig, enum yk_display_request request)
 {
+    allow_waiting();
     LAW(rig->order.power != YK_POWER_UNSET);
     LAW(rig->can_read || request == YK_REQUEST_ON || request == YK_REQUEST_OFF);
     if (rig->now >= world.restore_from && rig->now < world.restore_until) {
@@ -91,6 +107,7 @@ static void restart(bool is_boot)
 
     if (is_boot) {
         world.on_until = world.off_until = 0;
+        world.on_since = wants_on() ? now : 0;
         world.restore_from = now + YK_POWER_BOOT_WAIT;
         world.restore_until = world.restore_from + YK_POWER_LIMIT;
     } else if (now < world.restore_until) {
@@ -152,6 +169,7 @@ static void live(uint64_t seed)
 
         happen();
         power_rig_run(&world.rig, roll(longest));
+        allow_waiting();
         world.is_over |= world.rig.now > world.on_until && world.rig.now > world.off_until;
         LAW((yk_power_state(&world.rig.machine) == YK_DISPLAY_NONE) ==
             (world.rig.order.power == YK_POWER_UNSET));

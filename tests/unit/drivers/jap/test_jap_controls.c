@@ -184,6 +184,22 @@ static void switch_tv(bool is_on)
     succeed(0);
 }
 
+START_TEST(after_a_restart_the_uptime_is_compared_with_the_age_of_the_off)
+{
+    static const uint32_t uptimes_s[] = {8 * 3600, 8 * 3600 - 1, YK_JAP_UPTIME_UNKNOWN};
+    char body[YK_JAP_COMMAND_MAX];
+
+    for (size_t i = 0; i < sizeof uptimes_s / sizeof *uptimes_s; i++) {
+        begin(0);
+        now += 8 * YK_HOUR;
+        yk_jap_controls_power(&controls, false, now - 7 * YK_HOUR);
+        yk_jap_controls_uptime(&controls, uptimes_s[i], now);
+        ck_assert(!yk_jap_controls_next(&controls, now, &asked, body));
+        expect_end(YK_JAP_POWER, i == 0 ? YK_JAP_FAILED : YK_JAP_UNUSED);
+    }
+}
+END_TEST
+
 START_TEST(an_expired_off_fails_only_if_the_tv_has_stayed_on)
 {
     static const struct {
@@ -463,6 +479,7 @@ int main(void)
         an_answer_to_an_older_value_does_not_count,
         retries_are_bounded_but_wait_for_an_unreachable_device,
         power_is_pending_until_the_device_takes_it_and_nothing_is_sent_after_its_expiry,
+        after_a_restart_the_uptime_is_compared_with_the_age_of_the_off,
         an_expired_off_fails_only_if_the_tv_has_stayed_on,
         a_withdrawn_power_command_is_not_repeated,
         a_model_without_cec_is_asked_once,
