@@ -5,6 +5,7 @@ import itertools
 import socket
 import threading
 import time
+from collections.abc import Callable
 
 import case
 from acceptor import HttpRequest, HttpServer
@@ -138,3 +139,46 @@ def test_an_alert_outlasts_an_outage_behind_a_proxy(lab: Lab) -> None:
 def test_a_login_that_the_proxy_rejects_is_not_repeated_for_days(lab: Lab) -> None:
     control = fail_behind_proxy(lab, [407, 403], attempts=20, pause_s=900)
     control.process.wait_log("(1 dropped)")
+    control.process.wait_log("the proxy responded with HTTP 407")
+
+
+def fail_at_service(lab: Lab, statuses: list[int], attempts: int) -> tuple[Control, Clock, Webhook, MailServer]:
+    """The webhook answers so many attempts with these statuses in turn. The mail server defers as many."""
+    clock, office = Clock(lab, "site"), lab.host("office")
+    webhook, mail = Webhook(office), MailServer(office)
+    webhook.status = statuses[0]
+    mail.behave(MAIL="451 4.3.0 Try again later")
+    source = case.encoder(lab, "sat", office, start=False).start(env=clock.env)
+    alerts = {"after_s": 5, "webhook": webhook.url, "mail": mail.settings()}
+    control = Control(office, alerts=alerts).start({**DIRECT, **clock.env})
+    control.wait_heard("sat")
+    source.process.end()
+    wait_for("the first attempt", lambda: webhook.requests, 60)
+    for attempt in range(2, attempts + 1):
+        webhook.status = statuses[attempt % len(statuses)]
+        leap_until(control, clock, f"attempt {attempt}", lambda count=attempt: len(webhook.requests) >= count)
+    return control, clock, webhook, mail
+
+
+def leap_until(control: Control, clock: Clock, what: str, is_done: Callable[[], object]) -> None:
+    def has_happened() -> object:
+        clock.leap(900)
+        control.call("GET", "/alerts")  # wakes the server
+        time.sleep(0.3)  # a leap would time out an attempt that is under way
+        return is_done()
+
+    wait_for(what, has_happened, 60)
+
+
+def test_an_alert_outlasts_hours_of_gateway_errors_and_deferred_mail(lab: Lab) -> None:
+    control, clock, webhook, mail = fail_at_service(lab, [502, 503, 504], attempts=64)
+    true("dropped" not in control.process.log(), "nothing is dropped")
+    webhook.status = 200
+    mail.behave()
+    leap_until(control, clock, "the delivery", lambda: control.call("GET", "/alerts")["queued"] == 0)
+    true(any("sat: offline" in envelope["content"] for envelope, _ in mail.mails()), "the mail has arrived")
+
+
+def test_other_errors_of_a_webhook_are_not_repeated_for_days(lab: Lab) -> None:
+    control, clock, *_ = fail_at_service(lab, [500, 429], attempts=19)
+    leap_until(control, clock, "the alert is dropped", lambda: "(1 dropped)" in control.process.log())

@@ -120,6 +120,7 @@ static void explain_refusal(const struct session *session, struct yk_send_result
     char quoted[YK_REASON_QUOTED_SIZE];
 
     result->is_permanent = session->reply.text[0] == '5';
+    result->is_unreachable = session->reply.text[0] == '4'; /* SMTP expects retries for days */
     yk_append(out, size, "", "the mail server %s rejected %s", session->server,
               stages[stage].refused);
     if (stage == RECIPIENT && session->refused_recipient < session->account->to_count) {

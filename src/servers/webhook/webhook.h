@@ -38,7 +38,7 @@ struct yk_send_result {
     char receipt[320];   /* for a test that was accepted: what is known about its delivery */
     long status;         /* of HTTP; 0: none */
     bool is_permanent;   /* the same request would fail again */
-    bool is_unreachable; /* no connection, or no response in time */
+    bool is_unreachable; /* no connection, no response in time, or a reported outage */
     bool is_unsent;      /* unreachable, before any part of the message or a login was sent */
     bool is_partial;     /* in spite of the problem, some recipients have it */
 };
