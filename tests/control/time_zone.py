@@ -77,6 +77,48 @@ def test_the_last_hosts_zone_applies_while_a_host_has_utc(lab: Lab) -> None:
     equal(control.call("PUT", "/site", {"time_zone": None})["schedule_time_zone"], "UTC", "the host's again")
 
 
+def test_an_unknown_tz_plans_no_run_and_keeps_the_saved_zone(lab: Lab) -> None:
+    control = Control(lab.host("office")).start({"TZ": "Asia/Tokyo"})
+    control.call("PUT", "/salvos/Close", {"lines": [{"screen": "*", "source": None}]})
+    date = f"{time.gmtime().tm_year + 2}-01-15"
+    control.call("PUT", "/schedules/closing", {"salvo": "Close", "date": date, "times": ["12:00"]})
+
+    def restart(tz: str) -> None:
+        control.process.end()
+        control.start({"TZ": tz})
+
+    def notes() -> list[str]:
+        return [note["text"] for note in control.call("GET", "/state")["notes"] if note["what"] == "time-zone"]
+
+    for tz, advice in (
+        ("America/Chicgo", 'did you mean "America/Chicago"?'),
+        ("America/Chicago\r", 'did you mean "America/Chicago"?'),
+        ("CST", 'such as "Europe/London"'),
+        ("UTC-6", 'such as "Europe/London"'),
+    ):
+        restart(tz)
+        control.process.wait_log("TZ: unknown time zone")
+        (note,) = notes()
+        true(note.endswith(advice), note)
+        schedule = control.call("GET", "/schedules/closing")
+        equal(schedule["next"], None, f"the run with {tz!r}")
+        equal(control.call("GET", "/state")["upcoming"]["runs"], [], "the next runs")
+        true("or the server's TZ" in schedule["problem"], schedule["problem"])
+    restart("Z\udcfcrich")  # in Latin-1
+    true("unknown time zone" in control.call("GET", "/schedules/closing")["problem"], "a name that is not UTF-8")
+    restart("UTC")
+    equal(time.gmtime(control.call("GET", "/schedules/closing")["next"]).tm_hour, 3, "the run in the saved zone")
+
+    restart("America/Chicgo")
+    control.call("PUT", "/site", {"time_zone": "Asia/Dubai"})
+    equal(time.gmtime(control.call("GET", "/schedules/closing")["next"]).tm_hour, 8, "the run in a chosen zone")
+    equal(notes(), [], "the notes while a zone is chosen")
+    control.call("PUT", "/site", {"time_zone": None})
+    equal((control.call("GET", "/schedules/closing")["next"], len(notes())), (None, 1), "without that choice")
+    restart("UTC")
+    equal(control.call("GET", "/state")["site"]["schedule_time_zone"], "UTC", "the zone when none is saved")
+
+
 def container_environment(heading: str) -> dict[str, str]:
     """What the first command of that section of the manual gives to the containers."""
     (block,) = manual.blocks("docs/install/containers.md", heading)

@@ -2,6 +2,7 @@
 
 import datetime
 import json
+import os
 import pathlib
 import time
 import zoneinfo
@@ -165,6 +166,24 @@ def test_hours_follow_the_zone_and_leave_black(lab: Lab) -> None:
         case.equal({status[1] for status in source.statuses}, {"ok"}, "the faults")
         save(folder, *rows, time_zone="Tokyo")
         source.wait_status("file-unreadable", 'time_zone: "Tokyo" is unknown')
+
+
+@case.light
+def test_an_unknown_tz_stops_only_a_list_that_depends_on_it(lab: Lab) -> None:
+    folder = make_folder(lab, "red", "lime")
+    save(folder, "red")
+    with FileSource(folder, env={**os.environ, "TZ": "America/Chicgo"}) as source:
+        source.wait_colour("red")
+        for times in (
+            {"hours": "07:00-11:30"},
+            {"days": ["sat"]},
+            {"first_day": "2020-01-01"},
+            {"last_day": "2099-01-01"},
+        ):
+            save(folder, "red", {"file": "lime", **times})
+            source.wait_status("file-unreadable", 'entry 2 has times, but TZ "America/Chicgo" is unknown')
+            save(folder, "red", {"file": "lime", **times}, time_zone="America/Chicago")
+            source.wait_healthy()
 
 
 def test_an_empty_source_shows_its_first_menu_upright_and_sharp(lab: Lab) -> None:

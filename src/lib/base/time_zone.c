@@ -124,8 +124,9 @@ bool yk_time_zone_check(const char *name, const char *list, const char *place,
     }
     while (!is_known && next_zone(file, zone, target)) {
         is_known = strcasecmp(name, zone) == 0;
-        /* "UTC+1" is near "Etc/GMT+1", whose sign means the opposite. */
-        if (strpbrk(name, "0123456789") == NULL && is_nearer(name, zone, best)) {
+        /* "UTC+1" is near "Etc/GMT+1", whose sign means the opposite. "CST" is near "EST". */
+        if (strpbrk(name, "0123456789") == NULL && strlen(name) > strlen("CST") &&
+            is_nearer(name, zone, best)) {
             memcpy(best, zone, sizeof best);
         }
     }
@@ -133,8 +134,7 @@ bool yk_time_zone_check(const char *name, const char *list, const char *place,
     if (is_known) {
         return true;
     }
-    yk_refuse(why, YK_EXIT_CONFIG,
-              "%s: unknown time zone \"%.64s\", so the web UI shows each browser's own time", place,
+    yk_refuse(why, YK_EXIT_CONFIG, "%s: unknown time zone \"%.64s\", so no schedule runs", place,
               name);
     if (best[0] != 0) {
         yk_append(why->text, sizeof why->text, "; ", "did you mean \"%s\"?", best);

@@ -51,6 +51,7 @@ START_TEST(a_mistake_gets_the_nearest_name)
     expect_words("Europe/London ", "did you mean \"Europe/London\"?");
     expect_words("New York", "did you mean \"America/New_York\"?");
     expect_words("GMT+1", "timedatectl list-timezones");
+    expect_words("UTZ", "timedatectl list-timezones"); /* abbreviations are all alike */
     expect_words("Europe", "timedatectl list-timezones");
     expect_words("E", "timedatectl list-timezones");
 }

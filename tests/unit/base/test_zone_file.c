@@ -89,6 +89,74 @@ START_TEST(an_unknown_zone_is_not_taken_for_utc)
 }
 END_TEST
 
+START_TEST(an_unknown_tz_is_neither_utc_nor_the_saved_zone)
+{
+    static const char *const values[] = {"America/Chicgo",
+                                         "CST",
+                                         "Chicago",
+                                         "America",
+                                         "America/New York",
+                                         "America/Chicago\r",
+                                         "America/Chicago ",
+                                         " America/Chicago",
+                                         "\"America/Chicago\"",
+                                         "America/Chicago # bar",
+                                         "UTC-6",
+                                         "gmt+1",
+                                         "UTC+05:30",
+                                         "-6",
+                                         "CST-0600",
+                                         "Central Standard Time",
+                                         "CET-1CEST",
+                                         "CST6CDT,M3.2.0",
+                                         "CST6CDT,M3.2.0,M11.1.0\r",
+                                         "<-06",
+                                         "tzdata.zi",
+                                         "/dev/null",
+                                         ":",
+                                         "Z\xfcrich"};
+
+    for (size_t i = 0; i < sizeof values / sizeof *values; i++) {
+        setenv("TZ", values[i], 1);
+        yk_zone_file_open(&file, nullptr);
+        ck_assert_msg(file.zone.count == 0, "%s", values[i]);
+        yk_zone_file_choose(&file, nullptr, "Asia/Dubai");
+        ck_assert_msg(file.zone.count == 0 && !yk_zone_file_update(&file), "%s", values[i]);
+        yk_zone_file_choose(&file, "Asia/Tokyo", nullptr);
+        ck_assert_int_eq(file.zone.periods[0].offset_s, 32400);
+    }
+}
+END_TEST
+
+START_TEST(tz_can_be_a_name_a_file_a_rule_or_an_offset)
+{
+    static const struct {
+        const char *value, *noon; /* in July, in UTC */
+    } cases[] = {{"us/central", "17:00"},
+                 {":America/Chicago", "17:00"},
+                 {"/usr/share/zoneinfo/America/Chicago", "17:00"},
+                 {":/usr/share/zoneinfo/America/Chicago", "17:00"},
+                 {"CST6CDT,M3.2.0,M11.1.0", "17:00"},
+                 {"CST6CDT", "17:00"},
+                 {"GMT0BST,M3.5.0/1,M10.5.0", "11:00"},
+                 {"<-02>2<-01>,M3.5.0/-1,M10.5.0/0", "13:00"},
+                 {"IST-5:30", "06:30"},
+                 {"-06:00", "18:00"},
+                 {"Etc/GMT+6", "18:00"},
+                 {"UTC0", "12:00"},
+                 {"UTC", "12:00"}};
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        setenv("TZ", cases[i].value, 1);
+        yk_zone_file_open(&file, nullptr);
+        ck_assert_msg(file.zone.count > 0 &&
+                          yk_zone_instant(&file.zone, local("2027-07-01", "12:00")) ==
+                              local("2027-07-01", cases[i].noon) * 60000,
+                      "%s", cases[i].value);
+    }
+}
+END_TEST
+
 START_TEST(without_a_setting_the_zone_is_that_of_the_process)
 {
     setenv("TZ", "Asia/Tokyo", 1);
@@ -142,6 +210,8 @@ int main(void)
                                   local_time_stands_still_in_a_repeated_hour,
                                   a_link_keeps_its_name_and_uses_the_file_of_its_target,
                                   an_unknown_zone_is_not_taken_for_utc,
+                                  an_unknown_tz_is_neither_utc_nor_the_saved_zone,
+                                  tz_can_be_a_name_a_file_a_rule_or_an_offset,
                                   without_a_setting_the_zone_is_that_of_the_process,
                                   a_zone_is_read_again_when_its_file_is_replaced,
                                   another_zone_can_be_chosen_and_given_up,

@@ -29,19 +29,22 @@ void yk_playlist_file_init(void)
     yk_zone_file_open(&named_zone, NULL);
 }
 
-/* The rules that a box has stored, or else those of the named zone or the host's. */
+/* The rules that a box has stored, or else those of the named zone or the host's. An unknown TZ
+ * matters only to entries with times. */
 static bool read_zone(struct yk_listing *listing, struct yk_zone *zone, const json_t *document)
 {
     if (!yk_zone_read(zone, document)) {
         return DAMAGE(listing, "%s", "\"utc_offsets\" must list [Unix time, seconds] in order");
     }
+
+    bool is_named = zone->name[0] != '\0';
+
     if (zone->count == 0) {
-        (void)(yk_zone_file_choose(&named_zone, zone->name[0] != '\0' ? zone->name : NULL,
-                                   nullptr) ||
+        (void)(yk_zone_file_choose(&named_zone, is_named ? zone->name : NULL, nullptr) ||
                yk_zone_file_update(&named_zone));
         *zone = named_zone.zone;
     }
-    return zone->count > 0 ||
+    return zone->count > 0 || !is_named ||
            DAMAGE(listing, "time_zone: \"%.64s\" is unknown; use a name such as \"Europe/London\"",
                   zone->name);
 }
@@ -85,6 +88,13 @@ static bool add_entry(struct yk_listing *listing, const struct yk_broker *broker
     }
     if (yk_hours_read(&hours, row, &why) != NULL) {
         return DAMAGE(listing, "entry %zu: %s", number, why.text);
+    }
+    if (zone->count == 0 &&
+        (hours.first_day | hours.end_day | hours.minutes | hours.weekdays) != 0) {
+        return DAMAGE(
+            listing,
+            "entry %zu has times, but TZ \"%.64s\" is unknown; correct TZ, or add \"time_zone\"",
+            number, zone->name);
     }
     snprintf(entry->file.name, sizeof entry->file.name, "%s", name);
     snprintf(entry->file.label, sizeof entry->file.label, "%s", label != NULL ? label : "");

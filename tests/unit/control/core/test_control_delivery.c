@@ -210,6 +210,18 @@ START_TEST(messages_outlast_three_days_without_a_line_and_say_when_it_began)
 }
 END_TEST
 
+START_TEST(a_late_message_names_utc_while_the_zone_is_unknown)
+{
+    open_site();
+    trace_set_zone("Asia/Tokio");
+    set_results("no connection", true);
+    bar_power("pc", false);
+    pass(YK_HOUR / 2);
+    MENTIONS(yk_text_of(json_array_get(sent[YK_CHANNEL_MAIL], ended[YK_CHANNEL_MAIL] - 1), "text"),
+             "the problem began at 2027-01-15 08:00 UTC)");
+}
+END_TEST
+
 START_TEST(a_destination_that_stays_unreachable_is_given_up)
 {
     open_site();
@@ -348,6 +360,7 @@ int main(void)
         a_mail_that_some_recipients_have_is_reported_and_not_repeated,
         a_flood_of_messages_does_not_repeat_a_rejected_login_more_often,
         messages_outlast_three_days_without_a_line_and_say_when_it_began,
+        a_late_message_names_utc_while_the_zone_is_unknown,
         a_destination_that_stays_unreachable_is_given_up,
         an_attempt_that_sent_nothing_is_repeated_each_minute_without_more_log_lines,
         attempts_that_sent_nothing_also_end_after_three_days,

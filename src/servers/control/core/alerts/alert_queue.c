@@ -73,7 +73,7 @@ static json_t *copy_to_post(const struct yk_control *control, json_t *message)
             yk_append(text, sizeof text, ", ", "and was over by %s",
                       YK_LOCAL_TEXT(yk_zone_local(control->zone, ms_in(message, "time"))));
         }
-        yk_append(text, sizeof text, "", ")");
+        yk_append(text, sizeof text, "", "%s)", control->zone->count == 0 ? " UTC" : "");
         json_object_set_new(copy, "text", yk_text_value(text));
     }
     return copy;

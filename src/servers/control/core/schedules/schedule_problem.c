@@ -53,10 +53,14 @@ json_t *yk_schedule_problem(const struct yk_rights *rights, const struct yk_sche
         return NULL;
     }
     if (zone->count == 0) {
-        return json_sprintf("unknown time zone %s; correct %s, or install tzdata", zone->name,
-                            yk_text_of(control->site, "time_zone") != NULL
-                                ? "site.time_zone"
-                                : "it in Settings > Site");
+        char text[YK_REFUSAL_MAX];
+
+        snprintf(text, sizeof text, "unknown time zone %s; correct %s, or install tzdata",
+                 zone->name,
+                 yk_text_of(control->site, "time_zone") != NULL
+                     ? "site.time_zone"
+                     : "it in Settings > Site or the server's TZ");
+        return yk_text_value(text);
     }
     if (schedule->from_ms > wall_ms + 60 * YK_MINUTE_MS) {
         return json_sprintf("the server's clock is earlier than when this was saved (%s); set the "

@@ -281,7 +281,7 @@ json_t *yk_upcoming_view(const struct yk_rights *rights)
     size_t count = 0;
     size_t listed = 0;
 
-    for (size_t i = 0; i < timetable->count; i++) {
+    for (size_t i = 0; i < timetable->count && control->zone->count > 0; i++) {
         firsts[count] = yk_occurrence_next(control, &timetable->entries[i], 0);
         count += firsts[count].entry != NULL;
     }
