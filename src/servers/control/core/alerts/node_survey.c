@@ -64,6 +64,26 @@ static void note_verdict(struct yk_control *control, struct yk_tracker *tracker,
     }
 }
 
+/* A closed browser is only a warning, because a tablet need not be in use. But a screen that was
+ * switched on and has a source is meant to show it. */
+static void note_browser(struct yk_control *control, struct yk_tracker *tracker,
+                         const struct yk_device *device, const struct yk_node_verdict *verdict)
+{
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
+    bool has_own_failure =
+        yk_id_equal(&verdict->node, &device->entry.id) && !yk_fault_leaves_picture(verdict->fault);
+
+    if (!has_own_failure && yk_device_is_live(control, device) &&
+        yk_faults_has(peer->faults, YK_FAULT_BROWSER_CLOSED) && peer->pairing.producer.size > 0 &&
+        (peer->settings.power == YK_POWER_ON || verdict->off != YK_OFF_NO)) {
+        struct yk_node_verdict closed =
+            yk_verdict_make(YK_FAULT_BROWSER_CLOSED, &device->entry.id, device->role);
+
+        closed.off = verdict->off; /* which excuses the problem, but does not end it */
+        note_verdict(control, tracker, device, &closed);
+    }
+}
+
 static bool is_dark_source(const struct yk_device *device, enum yk_fault fault)
 {
     return device->role == YK_ROLE_PRODUCER && yk_fault_is(fault, YK_IS_DARK_INPUT);
@@ -170,7 +190,7 @@ static bool needs_link(const struct yk_alert_finding *finding)
 
     return finding->is_offline || info->impact == YK_IMPACT_OFFLINE ||
            info->owner == YK_BLAME_NETWORK || finding->fault == YK_FAULT_NO_NETWORK ||
-           finding->fault == YK_FAULT_SOURCE_SILENT ||
+           finding->fault == YK_FAULT_SOURCE_SILENT || finding->fault == YK_FAULT_BROWSER_CLOSED ||
            finding->fault == YK_FAULT_SERVER_UNREACHABLE;
 }
 
@@ -215,6 +235,7 @@ void yk_survey_nodes(struct yk_control *control, struct yk_tracker *tracker, boo
         if (verdict.fault != YK_FAULT_NONE && !yk_is_removed(control, verdict.node.text)) {
             note_verdict(control, tracker, *at, &verdict);
         }
+        note_browser(control, tracker, *at, &verdict);
         note_disk(control, tracker, *at, &verdict, waits_for_screen);
     }
     ignore_empty_sources(tracker);

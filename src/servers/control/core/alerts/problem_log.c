@@ -112,11 +112,10 @@ static void add_impact(const struct yk_control *control, const struct yk_problem
     json_array_foreach (nodes, i, item) {
         struct yk_node_verdict verdict = {.fault = report->members[i]->found.cause,
                                           .is_uncontrolled = yk_flag_of(item, "uncontrolled")};
-        const struct yk_fault_info *info = yk_fault_info(report->members[i]->found.fault);
 
         json_object_set_new(item, "label", json_string(yk_verdict_words(&verdict)->label));
         json_object_set_new(item, "offline", json_string(yk_verdict_offline(&verdict)));
-        is_degraded &= info->impact == YK_IMPACT_DEGRADED || info->impact == YK_IMPACT_NONE;
+        is_degraded &= yk_fault_leaves_picture(report->members[i]->found.fault);
     }
     json_array_foreach (json_object_get(problem, "screens"), i, item) {
         mark_fallback(control, item);

@@ -45,13 +45,19 @@ void yk_tracker_free(struct yk_tracker *tracker)
     json_decref(tracker->places);
 }
 
-const char *yk_node_key(char out[YK_NODE_KEY_SIZE], const char *id, enum yk_fault fault)
+bool yk_fault_leaves_picture(enum yk_fault fault)
 {
     enum yk_impact impact = yk_fault_info(fault)->impact;
-    bool leaves_picture = impact == YK_IMPACT_DEGRADED || impact == YK_IMPACT_NONE;
 
+    return impact == YK_IMPACT_DEGRADED ||
+           (impact == YK_IMPACT_NONE && fault != YK_FAULT_BROWSER_CLOSED);
+}
+
+const char *yk_node_key(char out[YK_NODE_KEY_SIZE], const char *id, enum yk_fault fault)
+{
     out[0] = 0;
-    yk_append(out, YK_NODE_KEY_SIZE, "", "%s%s", leaves_picture ? YK_MINOR_PREFIX : "", id);
+    yk_append(out, YK_NODE_KEY_SIZE, "", "%s%s",
+              yk_fault_leaves_picture(fault) ? YK_MINOR_PREFIX : "", id);
     return out;
 }
 

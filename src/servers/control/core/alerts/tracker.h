@@ -81,6 +81,7 @@ struct yk_tracker {
 void yk_tracker_init(struct yk_tracker *tracker, yk_time settle_time);
 void yk_tracker_free(struct yk_tracker *tracker);
 
+bool yk_fault_leaves_picture(enum yk_fault fault);
 /* The key of the problem that this fault of a node belongs to. That of the major one is the ID. */
 #define YK_MINOR_PREFIX "minor "
 #define YK_NODE_KEY_SIZE (sizeof YK_MINOR_PREFIX + YK_ID_MAX)
