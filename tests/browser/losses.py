@@ -12,12 +12,11 @@ CAN = ["captions", "message", "mute", "power", "volume"]
 MESSAGE = {"text": "Last orders", "style": "banner", "for": 600}
 POWER_BOX = "Also save power, volume and mute"
 FILE_COLUMN_PX = 160
-# Of the calls that update a preset, only the second has lines.
-LOSE_SECOND_CALL = """const real = fetch;
+COUNT_PUTS = """const real = fetch;
+window.puts = 0;
 window.fetch = (url, options) => {
-  if (options?.method !== "PUT" || !JSON.parse(options.body).lines) return real(url, options);
-  window.fetch = real;
-  return Promise.reject();
+  puts += options?.method === "PUT";
+  return real(url, options);
 }"""
 
 
@@ -37,6 +36,7 @@ def check_update_from_current(venue: Venue, anna: Person) -> None:
     venue.put("schedules", "Night", salvo="Late", days=["mon"], times=["23:00"])
     venue.control.switch(TVS, "news")
     anna.tab("salvos")
+    anna.run(COUNT_PUTS)
     with dialog(anna, "Update from current", "Update"):  # the schedule loses nothing, so there is no question
         anna.wait_text("dialog", "Whatever is not ticked is removed from the preset")
         take_shot(anna, "update-from-current")
@@ -47,13 +47,7 @@ def check_update_from_current(venue: Venue, anna: Person) -> None:
         TVS[2]: ("news", None),
     }
     equal(lines(), expected, "the lines, without power")
-
-    anna.run(LOSE_SECOND_CALL)
-    with dialog(anna, "Update from current", "Update"):
-        anna.press("Update")
-        anna.wait_text("dialog", "not the other settings (the server is not responding); press Update again")
-        equal(lines(), dict.fromkeys(TVS, ("news", None)), "the lines after the first call alone")
-    equal(lines(), expected, "the lines after the second attempt")
+    equal(anna.run("return puts"), 1, "the requests that saved them")
 
     with dialog(anna, "Update from current", "Update"):
         anna.press(POWER_BOX)

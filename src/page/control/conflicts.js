@@ -23,10 +23,9 @@ const isSameValue = (a, b) => JSON.stringify(a ?? null) === JSON.stringify(b ?? 
  * @param {string} path
  * @param {(record: any) => Members} change
  * @param {Members} [known] the record as the page knows it, which saves a request
- * @param {(path: string, body: Members) => Promise<any>} [put]
  * @returns {Promise<any>}
  */
-async function changeRecord(path, change, known, put = checkedPut) {
+async function changeRecord(path, change, known) {
   let record = known ?? (await api("GET", path));
   for (let attempt = 1; ; attempt++) {
     const body = record.error ? record : change(record);
@@ -34,7 +33,7 @@ async function changeRecord(path, change, known, put = checkedPut) {
       return body;
     }
     const members = Object.keys(body).flatMap((member) => SHOWN_AS[member] ?? member);
-    const answer = await put(path, {
+    const answer = await checkedPut(path, {
       ...body,
       expect: Object.fromEntries(members.map((member) => [member, record[member] ?? null])),
     });

@@ -6,22 +6,6 @@ const RECORDED_SETTINGS = ["power", "volume", "mute"];
 const isRecordedSetting = (key) => RECORDED_SETTINGS.includes(key);
 
 /**
- * Lines with only the wanted settings of these screens. A line for a room stays one if all its screens stay.
- * @type {(preset: Preset, ids: string[], isWanted: (key: string) => boolean) => Line[]}
- */
-function presetSettingLines({ lines }, ids, isWanted) {
-  const ownLast = [...lines].sort((a, b) => Number(namesSeveral(b.screen)) - Number(namesSeveral(a.screen)));
-  return ownLast.flatMap((line) => {
-    const set = Object.fromEntries(Object.entries(line.set ?? {}).filter(([key]) => isWanted(key)));
-    /** @type {string[]} */
-    const all = screensOfLine(line);
-    const staying = all.filter((id) => ids.includes(id));
-    const words = staying.length === all.length ? [line.screen] : staying;
-    return Object.keys(set).length > 0 ? words.map((screen) => ({ screen, set })) : [];
-  });
-}
-
-/**
  * A tuner that is offline or in standby has no channel to record.
  * @param {Preset} preset
  */
@@ -47,36 +31,6 @@ function updatePresetFromCurrent() {
     return isAsSeen ? body : conflictError("this preset");
   };
 
-  /**
-   * Recording replaces all lines, so a second call puts the other settings back. The check covers both calls.
-   * @type {(path: string, body: Members, ids: string[]) => Promise<any>}
-   */
-  function record(path, body, ids) {
-    const kept = presetSettingLines(preset, ids, (key) => !isRecordedSetting(key));
-    if (kept.length === 0) {
-      return checkedPut(path, body);
-    }
-    const expected = body.settings ? presetSettingLines(preset, ids, () => true) : kept;
-    const edits = [body, { lines: linesWith(expected, ids, { current: true }) }];
-    return unlessItBreaks(
-      edits.map((one) => ({ method: "PUT", path, body: one })),
-      async () => {
-        const recorded = await api("PUT", path, body);
-        if (recorded.error) {
-          return recorded;
-        }
-        seen = recorded;
-        const answer = await api("PUT", path, {
-          lines: mergeLines([...recorded.lines, ...kept]),
-          expect: { lines: recorded.lines },
-        });
-        return answer.error
-          ? pageError(`the sources were saved, but not the other settings (${answer.text}); press Update again`)
-          : { ...answer, notes: recorded.notes };
-      },
-    );
-  }
-
   const text =
     "Replaces this preset's sources with what these screens show now, including walls. " +
     "Their messages and captions are kept. Whatever is not ticked is removed from the preset.";
@@ -87,12 +41,7 @@ function updatePresetFromCurrent() {
     () =>
       fields.save((body, ids) =>
         saveEdit(`Updated from ${screensText(ids)}.`, () =>
-          changeRecord(
-            pathOf("salvos", chosen.name),
-            (current) => change(current, body),
-            undefined,
-            (path, all) => record(path, all, ids),
-          ),
+          changeRecord(pathOf("salvos", chosen.name), (current) => change(current, body)),
         ),
       ),
   );

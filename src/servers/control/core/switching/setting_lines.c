@@ -10,9 +10,6 @@
 
 #define FALLBACK YK_SETTING_BIT(YK_SETTING_FALLBACK)
 #define MESSAGE YK_SETTING_BIT(YK_SETTING_MESSAGE)
-#define RECORDED                                                          \
-    (YK_SETTING_BIT(YK_SETTING_POWER) | YK_SETTING_BIT(YK_SETTING_MUTE) | \
-     YK_SETTING_BIT(YK_SETTING_VOLUME))
 
 /* ---- reading */
 
@@ -315,7 +312,7 @@ json_t *yk_keep_settings(struct yk_call *call, const char *screen, const json_t 
 json_t *yk_record_settings(const struct yk_control *control, const struct yk_device *screen)
 {
     struct yk_settings values = screen->setting_state.confirmed;
-    yk_setting_set keys = screen->traits.can & RECORDED;
+    yk_setting_set keys = screen->traits.can & YK_RECORDED_SETTINGS;
 
     yk_device_read_back(control, screen, &values);
     yk_device_read_volume(screen, &values);

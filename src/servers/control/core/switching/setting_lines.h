@@ -24,6 +24,9 @@ void yk_settings_decide_unsupported(struct yk_switch_line *line, const struct yk
 /* Returns the new `set` that a preset stores for a checked one, or refuses the call and returns
  * NULL. `screen` is the line's stored word. */
 json_t *yk_keep_settings(struct yk_call *call, const char *screen, const json_t *set);
+#define YK_RECORDED_SETTINGS                                              \
+    (YK_SETTING_BIT(YK_SETTING_POWER) | YK_SETTING_BIT(YK_SETTING_MUTE) | \
+     YK_SETTING_BIT(YK_SETTING_VOLUME))
 /* Returns a new `set` with a screen's power, volume and mute; NULL: it has none of them. */
 json_t *yk_record_settings(const struct yk_control *control, const struct yk_device *screen);
 
