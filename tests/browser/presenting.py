@@ -4,7 +4,7 @@ import os
 import socket
 import threading
 
-from case import equal
+from case import equal, true
 from content import take_shot
 from fake_laptop import connect_encoder
 from lab import Lab, wait_for
@@ -154,13 +154,13 @@ def test_the_presenter_knows_the_screens_before_and_while_presenting(lab: Lab) -
         title = "Presenting on Board Left; also sent to 1 screen in another room"
         anna.wait("the title", lambda: anna.run("return document.title").startswith(title))
         look(anna, "running")
-        anna.does("Stop", answer="Switched back")
+        anna.does("Stop", answer="Presentation stopped")
         office.wait_board(None, "news", "laptop")
+        wait_for("the screen that was added", lambda: office.control.devices()["lobby-tv"]["shows"] == "news")
         equal(
             anna.run("return [document.title, shared.active]"), ["Screens - Board", False], "the title and the capture"
         )
 
-        office.control.switch(["lobby-tv"], "news")
         present(anna, "board-left")
         office.crowd.stop("board-left")
         anna.wait_text("#presenting", "Presenting, but no screen shows it")
@@ -182,6 +182,8 @@ def test_every_ending_switches_back(lab: Lab) -> None:
         office.control.call("DELETE", "/sources/laptop/presentation")
         anna.wait_text("#presenting", "Presentation ended The presentation was stopped")
         office.wait_board(None, "news", "sport")
+        anna.wait_text("#tab-log", "Presentation by Anna after its end Switch Board Left News Done")
+        true("presentation by Anna: switch" in office.control.yoke("log").out, "the entry in yoke log")
         look(anna, "ended")
         anna.press("#presenting button")
 
@@ -193,7 +195,7 @@ def test_every_ending_switches_back(lab: Lab) -> None:
         ends = [
             row["presentation"].get("reason")
             for row in office.control.call("GET", "/log")["rows"]
-            if "presentation" in row
+            if "presentation" in row and row["what"] == "edit"
         ]
         equal(ends[0], "stopped", "how a closed page ends its presentation")
 

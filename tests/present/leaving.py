@@ -73,8 +73,8 @@ def test_a_private_fallback_is_hidden_too(lab):
 def test_a_fallback_without_a_keyframe_keeps_no_slide(lab):
     meeting = Meeting(lab)
     add_camera_between_keyframes(meeting)
-    meeting.present(slide("red"))
     tv = meeting.add_player(fallback="camera")
+    meeting.present(slide("red"))
     tv.eye.wait("red")
     mark = len(tv.agent.process.log())
     meeting.source.kill()

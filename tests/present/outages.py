@@ -130,6 +130,38 @@ def test_a_long_outage_ends_it(lab):
         talk.check_over("Presentation ended")
 
 
+def check_a_killed_browser(lab, meanwhile):
+    with talking(lab) as talk:
+        talk.anna.signal(signal.SIGKILL)
+        talk.anna.session = None  # there is none left to close
+        wait_colour(talk.tv, "black")
+        meanwhile(talk.control)
+        wait_colour(talk.tv, "blue")
+
+        def switches():
+            return [row for row in talk.control.call("GET", "/log")["rows"] if row["surface"] == "presentation"]
+
+        wait_for("the log entry", switches)
+        case.equal(
+            [(row["account"], row["presentation"]["presenter"], row["lines"][0]["source"]) for row in switches()],
+            [(None, "anna", "menu")],
+            "who has switched back",
+        )
+
+
+def test_a_killed_browser_gives_the_screen_back(lab):
+    check_a_killed_browser(lab, lambda control: None)
+
+
+def test_a_killed_browser_gives_the_screen_back_through_a_restart(lab):
+    def restart(control):
+        case.equal(control.devices()["tv"]["shows"], "laptop", "the TV's source while the talk can be resumed")
+        control.process.kill()
+        control.start()
+
+    check_a_killed_browser(lab, restart)
+
+
 def test_a_short_sleep_in_an_outage_ends_it(lab):
     with talking(lab) as talk:
         with talk.link.outage():
@@ -145,7 +177,6 @@ def test_a_sign_out_in_an_outage_ends_it(lab):
         with talk.outage():
             talk.control.call("DELETE", "/accounts/anna")
         talk.anna.wait_bar("signed out")
-        talk.control.switch(["tv"], "menu")
         talk.check_over("Presentation ended")
 
 

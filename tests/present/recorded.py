@@ -131,12 +131,14 @@ def test_an_encrypted_presentation_fills_a_wall_that_joins_it(lab):
     left, right = (meeting.add_player(name, shows="menu") for name in ("left", "right"))
     anna = meeting.present(encode("color=red:s=128x36,drawbox=x=64:color=white:t=fill", 2000))
     meeting.wait_healthy("laptop")
-    meeting.control.call(
-        "POST", "/switch", {"screens": ["left", "right"], "source": "laptop", "wall": "1x2", "timeout_ms": 60000}
-    )
+    wall = {"screens": ["left", "right"], "source": "laptop", "wall": "1x2", "timeout_ms": 60000}
+    meeting.control.call("POST", "/switch", wall)
     left.eye.wait("red")
     right.eye.wait("white")
     anna.stop()
+    left.eye.wait("blue")
+    right.eye.wait("blue")
+    meeting.control.call("POST", "/switch", wall)
     left.eye.wait("black")
     meeting.present(encode("color=white:s=640x180,drawbox=x=320:color=red:t=fill"))
     left.eye.wait("white")

@@ -6,7 +6,7 @@
   const CSV_LINES_MAX = 200000;
   const TYPING_MS = 250;
   const SENT = ["saved", "active", "pending", "error", "waiting", "unanswered"];
-  const SURFACES = { socket: "command line", videohub: "Videohub", line: "line protocol", network: "direct", schedule: "schedule" };
+  const SURFACES = { socket: "command line", videohub: "Videohub", line: "line protocol", network: "direct", schedule: "schedule", presentation: "after its end" };
 
   const FILTERS = [{ id: "all", title: "All entries" }, { id: "failed", title: "Failures only" }, { id: "problems", title: "Outages only" }];
 
@@ -23,7 +23,7 @@
     (isSettingResult(line) ? isChange(line) : line.source !== line.before || !isSameTile(line.tile, line.before_tile)));
   // A wall's name also stands for its screens when they are split.
   const loggedChangeText = (/** @type {Line} */ line) => line.tile ? `${lineSourceName(line)} as a ${layoutText(line.tile)} video wall` : changeText(line);
-  const whoOf = (row) => row.account ?? row.sender ?? "yoke";
+  const whoOf = (row) => row.account ?? row.sender ?? (row.presentation ? "Presentation by " + row.presentation.presenter : "yoke");
   const whereOf = (row) => row.panel ?? (row.schedule && row.surface === "schedule" ? "schedule " + row.schedule : [SURFACES[row.surface], row.address].filter(Boolean).join(", "));
   const userText = (row) => row.sender && !row.account ? senderText(row, screenName) : nameText(whoOf(row));
   const titleOf = (row) => ["edit", "deferral", "problem", "silence", "alerts", "backup", "adoption", "box"].includes(row.what) ? capitalised(plain(row.summary))
@@ -161,7 +161,7 @@
     if (row.problem) {
       return problemResult(row.problem);
     }
-    if (row.presentation) {
+    if (row.presentation && !isSwitch(row)) {
       const { reason } = row.presentation;
       return [reason ? "Ended" : "Started", sentence(lines[0].text), reason && reason !== "stopped" ? "waiting" : "good"];
     }
@@ -203,7 +203,7 @@
       return;
     }
     Object.assign(element, { row, names: ordered(), isDark });
-    const screens = screensText(row.problem ? idsOf(row.problem.screens) : row.lines.flatMap((line) => row.presentation ? line.screens ?? [] : line.screen));
+    const screens = screensText(row.problem ? idsOf(row.problem.screens) : row.lines.flatMap((line) => row.presentation && !isSwitch(row) ? line.screens ?? [] : line.screen));
     const sources = isSwitch(row) ? [...groupBy(row.lines.filter((line) => !isSettingResult(line)), (line) => line.source_hidden ?? line.source).values()].map(([line]) => line)
       : row.presentation ? [{ source: row.lines[0].screen }]
       : (row.problem?.nodes ?? []).filter(({ role }) => role === "source").map(({ id }) => ({ source: id }));

@@ -102,8 +102,16 @@ static void print_head(const json_t *row)
                *detail = yk_client_text(row, "salvo", yk_client_text(row, "text", NULL));
     json_int_t ahead_ms = json_integer_value(json_object_get(row, "clock_ahead_ms"));
     const char *schedule = yk_client_text(row, "schedule", NULL);
+    const char *presenter = yk_client_text(json_object_get(row, "presentation"), "presenter", NULL);
     char when[96] = "", distance[YK_DURATION_MAX], scheduled[YK_REFUSAL_MAX] = "";
+    char actor[YK_REFUSAL_MAX] = "";
 
+    if (presenter != nullptr) {
+        yk_append(actor, sizeof actor, "", "presentation by %s", presenter);
+    } else {
+        yk_append(actor, sizeof actor, "", "%s",
+                  json_object_get(row, "problem") != NULL ? "problem" : "control");
+    }
     yk_client_time(when, row, "time");
     if (ahead_ms != 0) {
         yk_append(when, sizeof when, " ", "(server clock %s %s)",
@@ -123,10 +131,7 @@ static void print_head(const json_t *row)
         detail = scheduled;
     }
     yk_print(stdout, "%s  %s%s%s: %s%s%s%s", when,
-             yk_client_text(
-                 row, "account",
-                 yk_client_text(row, "sender",
-                                json_object_get(row, "problem") != NULL ? "problem" : "control")),
+             yk_client_text(row, "account", yk_client_text(row, "sender", actor)),
              address != NULL ? " at " : "", address != NULL ? address : "", what,
              detail != NULL ? " " : "", detail != NULL ? detail : "",
              json_object_get(row, "past_lock") == json_true() ? ", LOCK BYPASSED"

@@ -207,6 +207,7 @@ static void scan_head(struct search *search, const json_t *row)
     const char *text = yk_text_of(row, "text");
 
     scan(search, yk_text_of(row, "account"));
+    scan(search, yk_text_of(json_object_get(row, "presentation"), "presenter"));
     scan(search, yk_text_of(row, "panel"));
     scan(search, yk_text_of(row, "address"));
     scan_keyword(search, yk_text_of(row, "surface"));

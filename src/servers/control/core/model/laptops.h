@@ -7,6 +7,7 @@ struct yk_laptop {
     struct yk_laptop *next;
     struct yk_id source;
     struct yk_presenting *running; /* NULL: none */
+    struct yk_talk talk;           /* of `running`, for the switches to it */
 };
 
 /* NULL: its encoder is not connected. */

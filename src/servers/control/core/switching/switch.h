@@ -76,6 +76,7 @@ struct yk_switch {
     uint64_t ticket;     /* of its call; 0: nobody waits */
     bool is_dry, is_undoable, is_answered;
     bool is_preset, passes_locks;
+    bool passes_rooms;  /* it needs no account's rights */
     bool ignores_tiles; /* that screens show now: its walls must be whole by themselves */
     bool is_part;       /* of a preset: its answer leaves out the followers in other rooms */
     bool is_revised;    /* see yk_switch_revised */
