@@ -3,6 +3,7 @@
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import time
 
@@ -64,6 +65,10 @@ def test_the_last_hosts_zone_applies_while_a_host_has_utc(lab: Lab) -> None:
         ("Etc/UTC", "America/Chicago"),
         ("Atlantic/Reykjavik", "Atlantic/Reykjavik"),  # with the rules of UTC
         ("UTC", "UTC"),
+        ("CST6CDT,M3.2.0,M11.1.0", "CST6CDT,M3.2.0,M11.1.0"),
+        ("UTC", "CST6CDT,M3.2.0,M11.1.0"),
+        ("-06:00", "-06:00"),
+        ("UTC", "-06:00"),
         ("Asia/Dubai", "Asia/Dubai"),
         ("Asia/Tokyo", "Asia/Tokyo"),
         ("UTC", "Asia/Tokyo"),
@@ -75,6 +80,19 @@ def test_the_last_hosts_zone_applies_while_a_host_has_utc(lab: Lab) -> None:
     equal(time.gmtime(control.call("PUT", "/schedules/closing", schedule)["next"]).tm_hour, 3, "the run, in UTC")
     equal(control.call("PUT", "/site", {"time_zone": "UTC"})["schedule_time_zone"], "UTC", "a choice")
     equal(control.call("PUT", "/site", {"time_zone": None})["schedule_time_zone"], "UTC", "the host's again")
+
+
+def test_a_zone_file_that_the_new_host_lacks_is_not_taken_for_utc(lab: Lab) -> None:
+    control, file = Control(lab.host("office")), lab.dir / "zone"
+    shutil.copy("/usr/share/zoneinfo/Asia/Tokyo", file)
+    control.start({"TZ": str(file)}).call("PUT", "/salvos/Close", {"lines": [{"screen": "*", "source": None}]})
+    schedule = {"salvo": "Close", "days": ["sun"], "times": ["01:00"]}
+    equal(time.gmtime(control.call("PUT", "/schedules/closing", schedule)["next"]).tm_hour, 16, "the run, in UTC")
+    control.process.end()
+    file.unlink()
+    schedule = control.start({"TZ": "UTC"}).call("GET", "/schedules/closing")
+    true(f"unknown time zone {file}" in schedule["problem"], schedule)
+    control.process.wait_log("the former host's zone: unknown time zone")
 
 
 def test_an_unknown_tz_plans_no_run_and_keeps_the_saved_zone(lab: Lab) -> None:

@@ -6,8 +6,10 @@
 
 #include "base/zone.h"
 
+constexpr size_t YK_ZONE_TZ_SIZE = YK_ZONE_NAME_SIZE + 32;
+
 struct yk_zone_file {
-    char tz[YK_ZONE_NAME_SIZE + 32];   /* the zone, as a value of TZ; "": it is unknown */
+    char tz[YK_ZONE_TZ_SIZE];          /* the zone, as a value of TZ; "": it is unknown */
     char chosen[YK_ZONE_NAME_SIZE];    /* the name that was asked for; "": none */
     char inherited[YK_ZONE_NAME_SIZE]; /* TZ, as the process got it */
     char fallback[YK_ZONE_NAME_SIZE];  /* applies if none is chosen, and the host has UTC */
