@@ -151,7 +151,10 @@ def test_next_runs_say_which_run_waits_for_a_lock(lab):
         anna.audit("a run that waits for a lock")
         opening, closing = venue.control.yoke("schedule", "--next").out.splitlines()
         true(opening.endswith("on 2 screens, will wait for a lock on 1"), opening)
-        true(closing.endswith("by a lock"), closing)
+        true(closing.endswith("waits for a lock until then"), closing)
         anna.keys("Escape")
+        with venue.page("admin") as admin:
+            admin.tab("schedules")
+            admin.wait_text("body", "One run waits for a lock")
         venue.call_as("Marc", "DELETE", "/locks/bar-tv-1", {})
         anna.wait_text(TILE, "Menu")

@@ -52,6 +52,9 @@ function scheduleRemark({ enabled, problem, conflicts, last, except, deferred, n
   if (problem || conflicts.length > 0) {
     return [problem ? sentence(problem) : "Conflicts with another schedule", true];
   }
+  if (enabled && !last?.incomplete && deferred.some(waitsForLock)) {
+    return ["One run waits for a lock", false];
+  }
   if (enabled && (last?.incomplete || ["failed", "missed"].includes(last?.result))) {
     return [`Last run ${last.incomplete ? "incomplete" : last.result}`, true];
   }

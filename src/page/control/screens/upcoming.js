@@ -26,9 +26,6 @@ const needsDate = (run) => run.time - serverNow() >= DATE_FROM_S;
 const isRunToday = (run) => !needsDate(run) && serverNow() >= run.today_from;
 
 /** @param {UpcomingRun} run */
-const waitsForLock = (run) => run.status === "delayed" && run.by === null;
-
-/** @param {UpcomingRun} run */
 function runTimeText(run) {
   return needsDate(run)
     ? "on " + localTimeText(run.time_local).replace(/ \d{4} /, " at ")

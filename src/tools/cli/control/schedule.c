@@ -33,9 +33,12 @@ static void print_run(const char *label, const json_t *run)
     if (tuners > 0) {
         yk_append(rest, sizeof rest, "", " and %zu tuner%s", tuners, tuners == 1 ? "" : "s");
     }
-    if (strcmp(status, "delayed") == 0) {
+    if (strcmp(status, "delayed") == 0 && by == NULL) {
+        yk_append(rest, sizeof rest, "", ", due %s, waits for a lock until then",
+                  yk_client_text(run, "due_local", ""));
+    } else if (strcmp(status, "delayed") == 0) {
         yk_append(rest, sizeof rest, "", ", delayed from %s by %s",
-                  yk_client_text(run, "due_local", ""), by != NULL ? by : "a lock");
+                  yk_client_text(run, "due_local", ""), by);
     } else if (by != NULL) {
         yk_append(rest, sizeof rest, "", ", %s by %s", status, by);
     }
@@ -416,9 +419,10 @@ const struct yk_verb yk_verb_schedule = {
              "  yoke schedule closing --exception 2030-12-31 --name Party --at 03:00\n"
              "  yoke schedule closing --delay 30 --screen room:Bar\n"
              "\n"
-             "A schedule runs with the rights of the account that last changed it, and skips\n"
-             "locked screens. After an outage, runs that are up to 12 h late are caught up in\n"
-             "order, except on screens that somebody has changed since.\n",
+             "A schedule runs with the rights of the account that last changed it. On a locked\n"
+             "screen, it waits up to 12 h for the lock's end. After an outage, runs that are up\n"
+             "to 12 h late are caught up in order, except on screens that somebody has changed\n"
+             "since.\n",
     .exit_statuses = YK_CLIENT_EXIT_STATUSES("success", "", ""),
     .run = run_schedule,
 };
