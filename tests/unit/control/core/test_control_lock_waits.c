@@ -159,12 +159,34 @@ START_TEST(it_spares_what_a_person_has_changed_since_its_time)
     bar_wait(bar_call("anna POST /switch {'screens':['tv-1'],'set':{'volume':40}}"));
     pass(YK_SECOND);
     CALL(SWITCH("anna", "tv-2", "pc"), "tv-2>pc saved");
-    bar_set("tv-10", YK_SETTING_VOLUME, "40");
+    bar_set("tv-10", YK_SETTING_POWER, "on");
     pass(SETTLED);
     trace_restart();
     trace_sent();
-    check_waits_until("2027-01-16T01:30Z", "2027-01-16T01:31Z");
-    ck_assert(is_on("tv-2") && is_on("tv-10"));
+    trace_reach("2027-01-16T01:31Z");
+    SENT("tv-1>news tv-10>news");
+    ck_assert(!is_on("tv-1") && !is_on("tv-2") && is_on("tv-10"));
+}
+END_TEST
+
+START_TEST(a_new_volume_stays_and_does_not_keep_the_tv_on)
+{
+    open_bar();
+    CALL("root PUT /salvos/Close "
+         "{'lines':[{'screen':'room:Bar','set':{'power':'off','volume':10}}]}",
+         "ok");
+    LOCK("room:Bar", 60);
+    run_close();
+    ck_assert_str_eq(LAST("close", "result"), "failed");
+    pass(YK_SECOND);
+    bar_wait(bar_call("anna POST /switch {'screens':['tv-1'],'set':{'volume':40}}"));
+    trace_reach("2027-01-16T01:31Z");
+    ck_assert(!is_on("tv-1") && !is_on("tv-2"));
+    ck_assert_int_eq(bar_node("tv-1")->settings.volume, 40);
+    ck_assert_int_eq(bar_node("tv-2")->settings.volume, 10);
+    ck_assert_str_eq(LAST("close", "result"), "partial");
+    pass(NOTICED);
+    POSTED("");
 }
 END_TEST
 
@@ -381,6 +403,7 @@ int main(void)
         a_skip_cancels_it_and_can_be_taken_back,
         a_delay_outlasts_the_lock,
         it_spares_what_a_person_has_changed_since_its_time,
+        a_new_volume_stays_and_does_not_keep_the_tv_on,
         after_a_delay_it_counts_from_the_delayed_time,
         it_is_missed_after_12_hours,
         an_outage_does_not_extend_the_12_hours,

@@ -61,9 +61,11 @@ static json_int_t request_at(const struct yk_timeline *timeline, const struct yk
 
 /* A change past control is dated by its stamp, one through control also by its request. One that is heard
  * may be the run's own, which a crash has erased, and whose stamp is just before `due_ms`. */
-static bool is_set_since(const struct yk_setting_state *state, json_int_t request,
-                         json_int_t due_ms, json_int_t run_stamp, json_int_t last_stamp)
+static yk_setting_set set_since(const struct yk_setting_state *state, json_int_t request,
+                                json_int_t due_ms, json_int_t run_stamp, json_int_t last_stamp)
 {
+    yk_setting_set keys = 0;
+
     YK_EACH_SETTING (key, YK_LINE_SETTINGS) {
         const struct yk_setting_origin *origin = &state->origins[key];
         json_int_t stamp = (json_int_t)state->newest.stamps[key];
@@ -72,14 +74,14 @@ static bool is_set_since(const struct yk_setting_state *state, json_int_t reques
         if (origin->panel != YK_PRESET_RUN_PANEL &&
             ((stamp >= first_stamp && stamp <= last_stamp) ||
              (origin->panel != 0 && origin->request > request))) {
-            return true;
+            keys |= YK_SETTING_BIT(key);
         }
     }
-    return false;
+    return keys;
 }
 
 json_t *yk_changed_screens(struct yk_control *control, const struct yk_timeline *timeline,
-                           json_int_t due_ms, json_int_t stamp)
+                           json_int_t due_ms, json_int_t stamp, bool is_exact)
 {
     json_int_t request = request_at(timeline, control, due_ms);
     json_int_t wall_ms = yk_control_wall_ms(control);
@@ -88,10 +90,14 @@ json_t *yk_changed_screens(struct yk_control *control, const struct yk_timeline 
 
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
         const struct yk_position *goal = yk_route_goal(control, *at);
+        json_int_t changes = set_since(&(*at)->setting_state, request, due_ms, stamp, last_stamp);
 
-        if ((goal->panel == YK_PRESET_RUN_PANEL ? goal->others : goal->request) > request ||
-            is_set_since(&(*at)->setting_state, request, due_ms, stamp, last_stamp)) {
-            json_object_set(screens, yk_device_id(*at), json_true());
+        if ((goal->panel == YK_PRESET_RUN_PANEL ? goal->others : goal->request) > request) {
+            changes |= YK_SPARED_SOURCE;
+        }
+        if (changes != 0) {
+            json_object_set_new(screens, yk_device_id(*at),
+                                json_integer(is_exact ? changes : YK_SPARED_ALL));
         }
     }
     return screens;

@@ -70,7 +70,14 @@ void yk_report_started(struct yk_control *control, const struct yk_schedule *sch
     yk_run_channels_expect(progress, run, request);
     yk_unanswered_expect(progress, run->due, request);
     yk_history_settle_last(control, schedule->serial);
-    if (run->delay_ms > 0 && has_failed_since(yk_schedule_last(control, schedule->serial), due)) {
+
+    const json_t *before = yk_schedule_last(control, schedule->serial);
+
+    /* A run that has only met locks has not failed once its wait is over. It is partial. */
+    if (run->has_met_lock && json_number_value(json_object_get(before, "due")) == due &&
+        json_equal(json_object_get(progress, "locked_run"), json_object_get(before, "request"))) {
+        json_object_set(progress, "partial_due", json_object_get(before, "due"));
+    } else if (run->delay_ms > 0 && has_failed_since(before, due)) {
         return;
     }
 

@@ -9,7 +9,7 @@ struct yk_preset_run {
     const char *preset;
     json_t *who; /* account, surface and address, as in the log; the account's rights apply */
     json_t *row; /* more members for the log; may be NULL */
-    const json_t *spared; /* {SCREEN: true}: these keep their source and settings; may be NULL */
+    const json_t *spared; /* as in struct yk_switch */
     const json_t *later;  /* this and `position` as in later_runs.h; may be NULL */
     json_int_t position;
     const json_t *deferred; /* see yk_later_defer */

@@ -313,6 +313,34 @@ static struct yk_objection pairing_objection(const struct yk_switch_line *line,
     return objection;
 }
 
+static json_int_t spared_of(const struct yk_switch_line *line)
+{
+    return line->is_follower ? 0 : yk_integer_of(line->of->spared, line->screen.text);
+}
+
+static bool is_spared(const struct yk_switch_line *line)
+{
+    json_int_t wanted = line->set != NULL ? line->set->keys : YK_SPARED_SOURCE;
+
+    return spared_of(line) != 0 && (wanted & ~spared_of(line)) == 0;
+}
+
+static void spare(struct yk_switch_line *line)
+{
+    yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
+                     json_string("changed since the scheduled time"));
+}
+
+void yk_switch_spare_settings(struct yk_switch *request)
+{
+    for (struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+        if (line->set != NULL && line->result == YK_RESULT_OPEN &&
+            (line->set->keys & spared_of(line)) != 0) {
+            spare(yk_switch_split(line, (yk_setting_set)(line->set->keys & spared_of(line))));
+        }
+    }
+}
+
 bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights)
 {
     const struct yk_control *control = rights->control;
@@ -332,9 +360,8 @@ bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights
     } else if (lock != NULL && objection.result != YK_RESULT_FORBIDDEN) {
         yk_switch_decide(line, YK_RESULT_LOCKED, NULL, yk_lock_text(control, lock));
         json_object_update_new(line->more, yk_lock_view(control, lock));
-    } else if (!line->is_follower && yk_flag_of(line->of->spared, line->screen.text)) {
-        yk_switch_decide(line, YK_RESULT_SUPERSEDED, NULL,
-                         json_string("changed since the scheduled time"));
+    } else if (is_spared(line)) {
+        spare(line);
     } else if (objection.text != NULL) {
         yk_switch_decide(line, objection.result, objection.reason, json_incref(objection.text));
     } else {

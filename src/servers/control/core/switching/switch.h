@@ -67,6 +67,10 @@ struct yk_switch_line {
     yk_time queued_at, sent_at, send_at, pause;
 };
 
+/* Beside the bits of a yk_setting_set, in `spared`. */
+constexpr json_int_t YK_SPARED_SOURCE = 1 << YK_SETTING_END;
+constexpr json_int_t YK_SPARED_ALL = -1;
+
 struct yk_switch {
     struct yk_switch *next;
     struct yk_control *control;
@@ -82,7 +86,7 @@ struct yk_switch {
     bool is_revised;    /* see yk_switch_revised */
     bool is_continued;  /* a later step of the same slider has taken over its row */
     bool is_implied;    /* by another log entry, so it has none */
-    json_t *spared;     /* {SCREEN: true} of those that it must not change; may be NULL */
+    json_t *spared;     /* {SCREEN: the bits of what it must not change}; may be NULL */
     json_t *
         left_out; /* {SCREEN: true}: a preset gives them a source, but at another time; may be NULL */
     json_int_t as_of_ms; /* the Unix time for the stamps of its settings; 0: now */
@@ -144,6 +148,8 @@ struct yk_objection yk_source_objection(const struct yk_rights *rights,
 /* Decides that a line is forbidden, locked or has a source that does not fit, and returns false; or
  * true: it may go. Every line passes here just before it is sent. */
 bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights);
+/* Takes the `spared` keys out of the lines that have others too. */
+void yk_switch_spare_settings(struct yk_switch *request);
 /* The delay before a line's first retransmission. A large switch waits longer, because copies would
  * only add to the queues in which its acknowledgments wait. */
 yk_time yk_switch_first_pause(const struct yk_switch *request);
