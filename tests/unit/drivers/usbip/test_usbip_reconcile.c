@@ -279,6 +279,23 @@ START_TEST(a_port_that_stays_is_an_error_and_asked_again)
 }
 END_TEST
 
+START_TEST(a_device_that_is_being_detached_is_not_active_when_it_is_wanted_again)
+{
+    const struct yk_usbip_media back = {.count = 1, .targets = {target_of("1-1", 0)}};
+
+    begin();
+    know(YK_USBIP_HELD, "1-1", 3);
+    see(3, YK_USBIP_IN_USE, "1-1", 1, 13);
+    want(0);
+    expect(YK_USBIP_DETACH, false, T0);
+    yk_usbip_want(&reconciler, &back, T0);
+    for (int i = 0; i < 3; i++) {
+        next(false, T0);
+        ck_assert_int_eq(verdict(), YK_REPORT_PENDING);
+    }
+}
+END_TEST
+
 START_TEST(a_release_does_not_wait_for_the_disk)
 {
     begin();
@@ -790,6 +807,7 @@ int main(void)
         a_port_over_255_is_detached_and_no_remedy_hits_another,
         what_is_not_proven_is_never_detached,
         a_port_that_stays_is_an_error_and_asked_again,
+        a_device_that_is_being_detached_is_not_active_when_it_is_wanted_again,
         a_release_does_not_wait_for_the_disk,
         an_intent_of_a_former_life_waits_for_the_lock,
         the_fruit_of_a_former_lifes_intent_is_known_by_its_mark,
