@@ -56,13 +56,15 @@ static void allow_commands(void)
     }
 }
 
-/* Until the display accepts something, each request that does not reach it gives "on" more time. */
+/* Until the display accepts something, each request that does not reach it gives "on" more time,
+ * but not beyond the limit of the wait. */
 static void allow_waiting(void)
 {
     const struct power_rig *rig = &world.rig;
 
     if (world.on_since != 0 && rig->accepted_at <= world.on_since &&
         rig->unreached_at >= world.on_since &&
+        rig->unreached_at <= world.on_since + YK_POWER_BOOT_WAIT + YK_POWER_ON_WAIT &&
         (rig->unreached_at < world.on_until || rig->unreached_at < world.restore_until)) {
         world.on_until = rig->unreached_at + YK_POWER_POLL + YK_POWER_CHECK + YK_POWER_LIMIT;
         world.is_over = false;

@@ -163,6 +163,9 @@ START_TEST(it_spares_what_a_person_has_changed_since_its_time)
     pass(SETTLED);
     trace_restart();
     trace_sent();
+    trace_leap("2027-01-16T01:30Z");
+    SENT("");
+    ck_assert(is_on("tv-1"));
     trace_reach("2027-01-16T01:31Z");
     SENT("tv-1>news tv-10>news");
     ck_assert(!is_on("tv-1") && !is_on("tv-2") && is_on("tv-10"));
