@@ -177,7 +177,7 @@ def wait_ended(thread):
 def abort(pid):
     """Ends a late child, also a stopped one. Python's faulthandler first prints the stack of each thread."""
     resource.prlimit(pid, resource.RLIMIT_CORE, (0, 0))
-    os.kill(pid, signal.SIGABRT)
+    _libc.tgkill(pid, pid, signal.SIGABRT)  # in another thread, the handler would let the main one run on
     os.kill(pid, signal.SIGCONT)
     with contextlib.suppress(LabError):
         wait_for("the stacks", lambda: os.waitid(os.P_PID, pid, os.WEXITED | os.WNOHANG | os.WNOWAIT), 10 * PATIENCE)
