@@ -27,3 +27,9 @@ yk_local_time yk_zone_reached(const struct yk_zone *zone, int64_t unix_ms);
 yk_local_time yk_zone_local(const struct yk_zone *zone, int64_t unix_ms);
 /* When a local time is first reached, in Unix ms. For a skipped time that is the end of the gap. */
 int64_t yk_zone_instant(const struct yk_zone *zone, yk_local_time local);
+
+/* True for any zone with the rules of UTC, whatever its name. */
+static inline bool yk_zone_is_utc(const struct yk_zone *zone)
+{
+    return zone->count == 1 && zone->periods[0].offset_s == 0;
+}
