@@ -47,10 +47,10 @@ void yk_tracker_free(struct yk_tracker *tracker)
 
 bool yk_fault_leaves_picture(enum yk_fault fault)
 {
-    enum yk_impact impact = yk_fault_info(fault)->impact;
+    const struct yk_fault_info *info = yk_fault_info(fault);
+    bool is_caution = info->hint != nullptr;
 
-    return impact == YK_IMPACT_DEGRADED ||
-           (impact == YK_IMPACT_NONE && fault != YK_FAULT_BROWSER_CLOSED);
+    return info->impact == YK_IMPACT_DEGRADED || (info->impact == YK_IMPACT_NONE && !is_caution);
 }
 
 const char *yk_node_key(char out[YK_NODE_KEY_SIZE], const char *id, enum yk_fault fault)
