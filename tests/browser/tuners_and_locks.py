@@ -156,5 +156,7 @@ def test_next_runs_say_which_run_waits_for_a_lock(lab):
         with venue.page("admin") as admin:
             admin.tab("schedules")
             admin.wait_text("body", "One run waits for a lock")
+            venue.control.call("POST", "/schedules/Open/skip", {})
+            admin.wait_text("body", "Next: Close waits for a lock")
         venue.call_as("Marc", "DELETE", "/locks/bar-tv-1", {})
         anna.wait_text(TILE, "Menu")

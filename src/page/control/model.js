@@ -264,6 +264,3 @@ function faultOf(screen) {
 
 /** @returns {{host: string, certified: boolean}[]} a first box's names, and then its address; none on another host */
 const webHosts = () => model.surfaces.find(({ name }) => name === "http")?.hosts ?? [];
-
-/** @param {UpcomingRun} run */
-const waitsForLock = (run) => run.status === "delayed" && run.by === null;

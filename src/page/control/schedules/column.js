@@ -9,6 +9,9 @@ function nextRunLine(today) {
   if (!run) {
     return model.upcoming.runs.length > 0 ? "The next run is skipped" : "No run is planned";
   }
+  if (run.waits) {
+    return `Next: ${nameText(run.title)} waits for a lock`;
+  }
   const [date, time] = run.time_local.split(" ");
   const evening = time < DAWN ? dateAfter(date, -1) : date;
   const day =
@@ -52,7 +55,7 @@ function scheduleRemark({ enabled, problem, conflicts, last, except, deferred, n
   if (problem || conflicts.length > 0) {
     return [problem ? sentence(problem) : "Conflicts with another schedule", true];
   }
-  if (enabled && !last?.incomplete && deferred.some(waitsForLock)) {
+  if (enabled && !last?.incomplete && deferred.some((/** @type {UpcomingRun} */ run) => run.waits)) {
     return ["One run waits for a lock", false];
   }
   if (enabled && (last?.incomplete || ["failed", "missed"].includes(last?.result))) {

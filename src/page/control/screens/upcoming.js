@@ -3,7 +3,7 @@
 /**
  * @typedef {{schedule: string, title: string, due: number, due_local: string, time: number, time_local: string, today_from: number,
  *   status: "on-time" | "delayed" | "skipped", by: string | null, screens: string[], tuners: string[], watchers: string[], may_change: boolean,
- *   locked: string[], room?: string}} UpcomingRun `room` is the one that the list has limited it to
+ *   waits: boolean, locked: string[], room?: string}} UpcomingRun `room` is the one that the list has limited it to
  * @typedef {{title: string, channels: {source: string, channel: string, cause: string, screens: string[]}[]}} MissedRun
  * @typedef {HTMLElement & {run: UpcomingRun}} RunRow
  * @typedef {"delay" | "skip" | "restore"} RunAction
@@ -37,7 +37,7 @@ function runTimeText(run) {
  * @param {UpcomingRun} run
  */
 function shortRunTitle(run) {
-  if (waitsForLock(run)) {
+  if (run.waits) {
     return "waits for a lock";
   }
   const when = runTimeText(run).replace(/^on \w+ /, "");
@@ -46,7 +46,7 @@ function shortRunTitle(run) {
 
 /** @param {UpcomingRun} run */
 function runStatusText(run) {
-  if (waitsForLock(run)) {
+  if (run.waits) {
     return "Until " + localClockText(run.time_local);
   }
   return run.status === "on-time" ? "" : `${capitalised(run.status)} by ${nameText(run.by)}`;
@@ -54,7 +54,7 @@ function runStatusText(run) {
 
 /** @param {UpcomingRun} run */
 function runDetail(run) {
-  const locked = waitsForLock(run) ? [] : run.screens.filter((id) => run.locked.includes(id));
+  const locked = run.waits ? [] : run.screens.filter((id) => run.locked.includes(id));
   const text = [runStatusText(run), screensText(run.screens)].filter(Boolean).join(": ");
   return locked.length > 0 ? `Will wait for a lock on ${screensText(locked)}. ${text}` : text;
 }
@@ -62,9 +62,7 @@ function runDetail(run) {
 /** @param {UpcomingRun} run */
 const runWords = (run) => ({
   name: nameText(run.title),
-  title: waitsForLock(run)
-    ? "waits for a lock"
-    : `${run.status === "skipped" ? "is skipped" : "runs"} ${runTimeText(run)}`,
+  title: run.waits ? "waits for a lock" : `${run.status === "skipped" ? "is skipped" : "runs"} ${runTimeText(run)}`,
 });
 
 /** @param {MissedRun} run */
@@ -206,7 +204,7 @@ function setRunButtons(row, run) {
   // The bar has room for two buttons, and they keep their places. One stray press there must not turn TVs off.
   setHidden(delay, !isOffered);
   setHidden(skip, !isOffered || status === "skipped" || (status === "delayed" && !isOverdue && row === nextRuns.bar));
-  setHidden(restore, !isOffered || status === "on-time" || waitsForLock(run) || (isOverdue && row === nextRuns.bar));
+  setHidden(restore, !isOffered || status === "on-time" || run.waits || (isOverdue && row === nextRuns.bar));
   const isUsable = maySwitch() && run?.may_change && !nextRuns.isSending;
   setUsable(delay, isUsable && status !== "skipped");
   [skip, restore].forEach((action) => setUsable(action, isUsable));

@@ -28,12 +28,13 @@ static void print_run(const char *label, const json_t *run)
     size_t tuners = json_array_size(json_object_get(run, "tuners"));
     size_t count = json_array_size(json_object_get(run, "screens")) - tuners;
     size_t locked = json_array_size(json_object_get(run, "locked"));
+    bool waits = json_is_true(json_object_get(run, "waits"));
     char rest[YK_REFUSAL_MAX] = "";
 
     if (tuners > 0) {
         yk_append(rest, sizeof rest, "", " and %zu tuner%s", tuners, tuners == 1 ? "" : "s");
     }
-    if (strcmp(status, "delayed") == 0 && by == NULL) {
+    if (waits) {
         yk_append(rest, sizeof rest, "", ", due %s, waits for a lock until then",
                   yk_client_text(run, "due_local", ""));
     } else if (strcmp(status, "delayed") == 0) {
@@ -42,7 +43,7 @@ static void print_run(const char *label, const json_t *run)
     } else if (by != NULL) {
         yk_append(rest, sizeof rest, "", ", %s by %s", status, by);
     }
-    if (locked > 0 && (by != NULL || strcmp(status, "on-time") == 0)) {
+    if (locked > 0 && !waits) {
         yk_append(rest, sizeof rest, "", ", will wait for a lock on %zu", locked);
     }
     yk_print(stdout, "%s: %s on %zu screen%s%s", label, yk_client_text(run, "time_local", ""),

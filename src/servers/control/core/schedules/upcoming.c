@@ -61,14 +61,16 @@ static json_t *view_run(const struct yk_control *control, struct yk_occurrence o
                          : deferral->delay_ms > 0 ? "delayed"
                                                   : "on-time";
 
-    return json_pack("{s:s, s:s, s:f, s:s, s:f, s:s, s:f, s:s, s:s?, s:[], s:[], s:[], s:[], s:b}",
-                     "schedule", occurrence.entry->name, "title",
-                     yk_schedule_title(control, occurrence.entry->name), "due",
-                     (double)yk_zone_instant(zone, occurrence.due) / 1000, "due_local",
-                     YK_LOCAL_TEXT(occurrence.due), "time", (double)time_ms / 1000, "time_local",
-                     YK_LOCAL_TEXT(yk_zone_local(zone, time_ms)), "today_from",
-                     (double)yk_zone_instant(zone, midnight) / 1000, "status", status, "by",
-                     deferral->by, "screens", "tuners", "watchers", "locked", "may_change", false);
+    return json_pack(
+        "{s:s, s:s, s:f, s:s, s:f, s:s, s:f, s:s, s:s?, s:b, s:[], s:[], s:[], s:[], s:b}",
+        "schedule", occurrence.entry->name, "title",
+        yk_schedule_title(control, occurrence.entry->name), "due",
+        (double)yk_zone_instant(zone, occurrence.due) / 1000, "due_local",
+        YK_LOCAL_TEXT(occurrence.due), "time", (double)time_ms / 1000, "time_local",
+        YK_LOCAL_TEXT(yk_zone_local(zone, time_ms)), "today_from",
+        (double)yk_zone_instant(zone, midnight) / 1000, "status", status, "by", deferral->by,
+        "waits", deferral->lock != NULL && !deferral->is_skipped, "screens", "tuners", "watchers",
+        "locked", "may_change", false);
 }
 
 static double time_of(const json_t *run)
