@@ -139,11 +139,11 @@ static void check_ok(const struct run *run, int screen)
     history_count(EVENT_CHANNEL_CHECKED, is_in(TUNERS, values[SOURCE]));
 }
 
-/* A late run leaves a screen, and its wall, alone if a person has changed anything there. */
+/* A run that has waited leaves the picture of a screen, and of its wall, if a person has chosen one. */
 static bool may_be_spared(const struct run *run, int screen)
 {
     EACH_PLACE (place, timetable_unit(run, screen)) {
-        for (enum aspect aspect = SOURCE; aspect <= VOLUME; aspect++) {
+        for (enum aspect aspect = SOURCE; aspect <= TILE; aspect++) {
             EACH_ORDER (order, place, aspect) {
                 if (order->run == NULL && order->given_at >= time_of(run, screen)) {
                     return true;
