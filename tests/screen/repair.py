@@ -61,6 +61,23 @@ def test_lost_datagrams_are_repaired_and_counted(lab, **members):
     expect_repair(*start_screen(lab, **members))
 
 
+def test_a_picture_that_loss_freezes_does_not_blame_the_source(lab):
+    screen, decoder = start_screen(lab)
+    drop(screen.host, "udp length > 1000")
+    found = decoder.wait_status("no picture", lambda status: status["self"]["state"] == "pending")["self"]
+    case.equal(found["faults"], ["packet-loss"], "the faults")
+
+
+def test_an_outage_that_is_over_is_no_packet_loss(lab):
+    screen, decoder = start_screen(lab)
+    wait_stream(decoder, "a measurement", lambda stream: stream["bits_per_s"] > 0)
+    drop(screen.host, "")
+    wait_stream(decoder, "the outage", lambda stream: stream["bits_per_s"] == 0)
+    screen.host.run(["nft", "delete table ip faults"])
+    found = wait_stream(decoder, "the next measurement", lambda stream: stream["bits_per_s"] > 0)
+    case.equal(found["stream"]["lost_percent"], 0, "the loss")
+
+
 def test_lost_datagrams_of_a_plain_source_are_repaired(lab):
     test_lost_datagrams_are_repaired_and_counted(lab, encrypt=False)
 

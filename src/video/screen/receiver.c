@@ -206,6 +206,9 @@ static bool admit(struct yk_receiver *receiver, struct yk_address from, struct y
         receiver->remux.has_ended = was_open;
         receiver->is_resuming = !is_new;
         receiver->sender = from;
+        if (is_same(from, receiver->other)) { /* it was early, as a restarted encoder is */
+            receiver->other.port = 0;
+        }
         receiver->pictures_at = now;
     }
     receiver->heard_at = now;

@@ -186,6 +186,9 @@ END_TEST
 START_TEST(a_second_sender_waits_until_the_first_is_silent)
 {
     start_playing();
+
+    const struct yk_address first = mux.from;
+
     mux.now += 499 * YK_MS;
     mux.from = other;
     mux_send_frame(*video);
@@ -196,6 +199,10 @@ START_TEST(a_second_sender_waits_until_the_first_is_silent)
     mux_send_frame(*video);
     ck_assert_uint_eq(mux.ended, 1);
     ck_assert_str_eq(mux_facts()->sender, "10.0.0.8:5000");
+    ck_assert_str_eq(mux_facts()->second_sender, ""); /* it is no rival of itself */
+    mux.from = first;
+    mux_send_frame(*video);
+    ck_assert_str_eq(mux_facts()->second_sender, "10.0.0.7:5000");
     mux.now += 11 * YK_SECOND;
     ck_assert_str_eq(mux_facts()->second_sender, "");
 }
