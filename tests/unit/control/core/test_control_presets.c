@@ -284,7 +284,8 @@ START_TEST(a_room_sees_the_times_of_the_sites_schedule_and_delays_its_own_screen
     ask("tom GET /upcoming", "ok");
     ask("tom GET /log", "ok");
     CALL("root PUT /salvos/Open {'by_room':false}", "ok");
-    MENTIONS(json_string_value(SCHEDULE("outside", "problem")), "may no longer schedule");
+    MENTIONS(json_string_value(SCHEDULE("outside", "problem")),
+             "not available in the rooms of its owner olga");
 }
 END_TEST
 

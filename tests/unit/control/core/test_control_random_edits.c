@@ -327,6 +327,7 @@ static json_t *dry_run_schedule(const char *name)
     const char *owner = yk_text_of(schedule, "owner"), *problem = yk_text_of(schedule, "problem");
 
     if (owner == NULL || (problem != NULL && (strstr(problem, "may no longer schedule") != NULL ||
+                                              strstr(problem, "or change the preset") != NULL ||
                                               strstr(problem, "choose another preset") != NULL))) {
         return NULL;
     }

@@ -270,11 +270,16 @@ json_t *yk_schedule_obstacle(struct yk_control *control, const struct yk_schedul
         yk_sees_preset(&rights, salvo) ||
         (yk_lost_screens_find(control, schedule, NULL) > 0 && yk_preset_has_part(&rights, salvo));
 
-    if (rights.rank < YK_RANK_OPERATOR || !has_preset) {
+    if (rights.rank < YK_RANK_OPERATOR) {
         return json_sprintf("its owner %s %s; save the schedule again to take it over",
                             schedule->owner_name,
                             rights.rank == YK_RANK_NONE ? "no longer has an account"
                                                         : "may no longer schedule this preset");
+    }
+    if (!has_preset) { /* the owner reads this, and must not learn the device's name */
+        return json_sprintf("its preset uses a device that is not available in the rooms of its "
+                            "owner %s; make that device available there, or change the preset",
+                            schedule->owner_name);
     }
     return NULL;
 }
