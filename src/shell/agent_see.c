@@ -68,6 +68,17 @@ struct yk_condition yk_agent_condition(struct yk_agent_node *node, struct yk_nod
 
     see_quickly(node, view, &facts);
     yk_status_self(self, view, &facts);
+    if (facts.evidence.network_problem[0] != '\0' || facts.evidence.blocked.port != 0) {
+        node->agent->doubts_silence_until = facts.evidence.now + SETTLED_AFTER;
+    }
+
+    const struct yk_peer *source = yk_peers_find(view->peers, &self->pairing.producer);
+    bool is_unheard = source == nullptr || source->presence == YK_PRESENCE_LOST;
+
+    if (is_unheard && facts.evidence.now < node->agent->doubts_silence_until &&
+        yk_faults_has(self->faults, YK_FAULT_SOURCE_UNREACHABLE)) {
+        return yk_condition_given(view->peers, self, yk_verdict_without_source(view->peers, self));
+    }
     return yk_condition_of(view->peers, self);
 }
 

@@ -98,7 +98,7 @@ def test_a_host_with_an_old_key_is_not_taken_for_a_dead_one(lab: Lab) -> None:
         rack.key_file.write_text("a key that the site no longer accepts\n")
         process.signal(signal.SIGHUP)
         wait_one_problem(anna, len(BAR))
-        anna.wait_text("#problems .card", "as after a missed key rotation. If that host belongs to this site, install")
+        anna.wait_text("#problems .card", "or a missed key rotation. If that host belongs to this site, copy")
         anna.keys("Escape")
         anna.does("[data-screen=tv-1]", "[data-source=sport]", answer="probably missed a key rotation")
 

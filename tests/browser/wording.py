@@ -30,8 +30,8 @@ REPORTED = list({label: code for code, label in FAULT_LABELS.items() if code not
 
 
 def report(venue, node, code):
-    """A disk that fails leaves the picture, so it does not explain why a node is pending."""
-    venue.crowd.fail(node, "active" if code == "state-not-saved" else "pending", "details", [code])
+    """A firewall or a disk that fails leaves the picture, so it does not explain why a node is pending."""
+    venue.crowd.fail(node, "active" if code in ("control-blocked", "state-not-saved") else "pending", "details", [code])
 
 
 def audit_sizes(person, what):

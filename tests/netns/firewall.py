@@ -91,6 +91,42 @@ def test_a_new_screen_and_a_host_without_an_agent(lab):
     true(CAUSE in names_firewall_once(exits(dec.yoke("why", "dec"), 1, "why"))[0], "why begins with the cause")
 
 
+def test_a_deaf_screen_says_so_to_everybody(lab):
+    enc, dec = case.encoder(lab), case.decoder(lab)
+    case.wait_both(enc, dec)
+
+    def wait_faults(faults):
+        enc.wait_status(
+            f"the faults {faults}",
+            lambda status: [node["faults"] for node in status["nodes"] if node["id"] == "dec"] == [faults],
+        )
+
+    close_firewall(dec.host)
+    wait_faults(["control-blocked"])
+    for arguments, status in ((["list"], 0), (["why", "dec"], 1), (["pair", "dec", "enc", "--timeout", "1"], 69)):
+        result = exits(enc.yoke(*arguments), status, arguments[0])
+        true("the host's firewall drops" in result.out + result.err, f"yoke {arguments[0]}: {result!r}")
+    dec.host.run(["nft", "delete table inet fw"])
+    wait_faults([])
+
+
+def test_the_log_of_a_screen_that_is_cut_off_blames_no_source(lab):
+    enc = case.encoder(lab)
+    walled, unplugged = case.decoder(lab, "walled"), case.decoder(lab, "unplugged")
+    for screen in (walled, unplugged):
+        case.wait_both(enc, screen)
+        case.pair(screen, screen.id, "enc")
+    close_firewall(walled.host)
+    unplugged.host.unplug()
+    walled.process.wait_log("[source-unreachable]")
+    unplugged.process.wait_log("it does not hear enc")
+    walled.host.run(["nft", "delete table inet fw"])
+    unplugged.host.plug()
+    for screen in (walled, unplugged):
+        screen.process.wait_log("shows enc again")
+        true("Source offline" not in screen.process.log(), screen.process.log())
+
+
 def test_a_firewall_that_blocks_sending(lab):
     need_nftables()
     enc, laptop = case.encoder(lab), lab.host("laptop")

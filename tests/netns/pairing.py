@@ -95,7 +95,7 @@ def test_a_mistyped_producer_switches_nothing(lab):
     case.wait_both(enc, dec)
     before = case.pair(dec, "dec", "player-1")["version"]
     done = dec.yoke("pair", "dec", "playr-1", "--timeout", "5")
-    case.refused(done, 69, "playr-1: unknown source", "did you mean player-1", "--blind")
+    case.refused(done, 69, "playr-1: offline or unknown source", "did you mean player-1", "--blind")
     equal((done.out, dec.saved()["pairing"]["version"]), ("", before), "what was printed and switched")
     enc.stop()
     dec.wait_state("pending")

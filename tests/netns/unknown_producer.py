@@ -45,7 +45,7 @@ def test_only_blind_pairs_it_whatever_the_streams_are(lab):
         done = pair_with_terminals(dec, terminals, producer, [*options, "--timeout", "20" if status == 0 else "1"])
         what = f"{terminals} {options}: {done.stderr}"
         equal(done.returncode, status, what)
-        true(f"{producer}: {WARNING if status == 0 else 'unknown source'}" in done.stderr, what)
+        true(f"{producer}: {WARNING if status == 0 else 'offline or unknown source'}" in done.stderr, what)
         true(status == 0 or not done.stdout, f"a result was printed: {done.stdout}")
         paired = producer if status == 0 else paired
         equal(dec.saved()["pairing"]["producer"], paired, what)

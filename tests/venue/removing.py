@@ -6,7 +6,7 @@ import case
 from case import equal, exits, true
 from control import Control
 from installer import Installer
-from lab import wait_for
+from lab import need_nftables, wait_for
 from webhook import DIRECT, Webhook
 
 SETTINGS = {"rotate": 90, "volume": 40, "name": "Menu board"}
@@ -129,6 +129,18 @@ def test_removing_a_running_copy_ends_the_duplicate(lab):
         explain=faults,
     )
     equal(control.switch(["tv"], None), {"tv": "saved"}, "a switch of the original")
+
+
+def test_the_switch_and_the_alert_name_a_firewall(lab):
+    need_nftables()
+    webhook, control = start_alerting(lab.host("office"))
+    case.encoder(lab)
+    dec = case.decoder(lab)
+    control.wait_heard("enc", "dec")
+    dec.host.run(["nft", "add table inet fw; add chain inet fw in { type filter hook input priority 0; policy drop; }"])
+    equal(webhook.next()["alert"]["code"], "control-blocked", "the alert")
+    said = exits(control.yoke("switch", "dec", "--to", "enc"), 69, "switch").out
+    true("the host's firewall drops" in said, said)
 
 
 @case.early

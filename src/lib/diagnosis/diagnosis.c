@@ -9,6 +9,7 @@
 #include "base/duration.h"
 #include "base/fence.h"
 #include "diagnosis/location.h"
+#include "diagnosis/trouble.h"
 #include "diagnosis/verdict.h"
 
 /* Nodes that were lost within this time have a common cause. */
@@ -161,8 +162,8 @@ static void check_media(struct yk_findings *findings, const struct yk_evidence *
 
     if (other != NULL) {
         report(findings, YK_CAUSE_SAME_MEDIA, NULL,
-               "%s announces the same media as this node, which corrupts both streams; give one of "
-               "them another group",
+               "%s announces the same media as this node, so screens may show the wrong "
+               "source unless both are encrypted; give one of them another group",
                other->entry.id.text);
     }
 }
@@ -254,9 +255,9 @@ static bool explain_drops(struct yk_findings *findings, const struct yk_evidence
                "key (\"yoke join\", psk_file, --psk-file)");
     } else if (is_other_key) {
         report(findings, YK_CAUSE_OTHER_KEY, NULL,
-               "no nodes are visible: the site uses another key, not %s, as after a missed key "
-               "rotation; if this host belongs to that site, install the site key (\"yoke join\", "
-               "psk_file, --psk-file)",
+               "no nodes are visible: the site uses another key, not %s, as after a typing error "
+               "or a missed key rotation; if this host belongs to that site, " YK_COPY_KEY_REMEDY
+               ", and reload",
                evidence->key);
     } else if (is_refused(evidence, YK_REFUSED_AHEAD)) {
         report(findings, YK_CAUSE_CLOCK_BEHIND, NULL,

@@ -13,8 +13,9 @@
 #include "diagnosis/usb.h"
 
 /* Anybody may send frames with another key: nobody is to be led to hand him ours. */
-#define OTHER_KEY_REMEDY \
-    "if that host belongs to this site, install the site key on the host that has the old one"
+#define OTHER_KEY_REMEDY                                     \
+    "if that host belongs to this site, " YK_COPY_KEY_REMEDY \
+    " to the one with the wrong key, and reload"
 
 const char *yk_presence_name(const struct yk_peer *peer)
 {
@@ -64,8 +65,8 @@ const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site 
     case YK_REFUSED_KEY:
         if (key[0] != '\0') {
             snprintf(out + used, left,
-                     "they are signed with another key, not %s, as after a missed key "
-                     "rotation; " OTHER_KEY_REMEDY,
+                     "they are signed with another key, not %s, as after a typing error or a "
+                     "missed key rotation; " OTHER_KEY_REMEDY,
                      key);
             return out;
         }
@@ -378,7 +379,7 @@ static void describe(const struct writer *writer, const struct yk_peer *peer)
     const struct yk_peer *source = yk_peers_find(&writer->site->peers, &verdict->node);
 
     /* A driver knows nothing of a tuner, and its text may be about a source that is missing. */
-    if (yk_fault_is(verdict->cause, YK_IS_OF_TUNER) ||
+    if (yk_fault_is(verdict->cause, YK_IS_OF_TUNER) || verdict->cause == YK_FAULT_CONTROL_BLOCKED ||
         (verdict->switcher.size > 0 && peer->state == YK_STATE_PENDING)) {
         PUT(writer, "%s", yk_verdict_words(verdict)->detail);
         advise(writer, yk_verdict_remedy(verdict).text);

@@ -24,7 +24,8 @@ const char *yk_presence_label(const struct yk_peer *peer);
 const char *yk_role_label(const struct yk_peer *peer);
 
 /* Writes why the frames of a node are refused. Gives `out`. */
-#define YK_REFUSED_TEXT_MAX 352
+#define YK_COPY_KEY_REMEDY "copy /etc/yoke/site.psk from a working host"
+#define YK_REFUSED_TEXT_MAX 384
 const char *yk_refused_text(char out[YK_REFUSED_TEXT_MAX], const struct yk_site *site,
                             const struct yk_refused *refused);
 /* The same with its parts, into an empty `trouble`. */

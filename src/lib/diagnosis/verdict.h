@@ -43,6 +43,8 @@ struct yk_verdict_members {
 /* What a node last reported about itself, warnings included. A node that is pending or in error
  * always has a fault. */
 yk_faults yk_faults_of(const struct yk_peer *peer);
+/* The fault of its host that keeps a node from being switched, or none. `peer` may be nullptr. */
+enum yk_fault yk_obstacle_of(const struct yk_peer *peer);
 
 /* `peer` need not be one of `peers`. */
 struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct yk_peer *peer);

@@ -263,6 +263,9 @@ function refusalText(line) {
     if (line.reason === "state-not-saved") {
       return "cannot save, check its disk";
     }
+    if (line.reason === "control-blocked") {
+      return "receives no commands, check its firewall";
+    }
     return screen?.look === "unreached" ? "offline, try again when it reconnects" : "no response yet";
   case "forbidden":
     return isSettingResult(line) ? given : line.source ? sourceName(line.source) + " is not available in this room"

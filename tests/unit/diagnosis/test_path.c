@@ -152,7 +152,7 @@ START_TEST(nobody_is_told_to_give_the_key_to_any_host_that_sends_under_an_id)
     refuse("dec", YK_REFUSED_KEY);
     facts.now = rig.now + YK_PEER_TIMEOUT;
     yk_peers_expire_all(&rig.observer.site.peers, facts.now);
-    expect_broken("heard", "if that host belongs to this site, install the site key");
+    expect_broken("heard", "if that host belongs to this site, copy /etc/yoke/site.psk");
 }
 END_TEST
 
