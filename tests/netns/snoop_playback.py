@@ -216,9 +216,7 @@ def test_the_history_marks_a_gap_in_a_capture(lab):
             ("mark", "start", 0),
             ("change", "appeared", 0),
             ("mark", "gap", 8),
-            ("change", "left", 14.5),  # an outage of all nodes looks the same
             ("mark", "gap-ended", 608),
-            ("change", "returned", 608),
         ],
         "the lines",
     )

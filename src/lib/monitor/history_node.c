@@ -49,6 +49,16 @@ static yk_time route_delay(const struct yk_history_check *check, const struct yk
     return picture->source.size > 0 && !is_source_heard ? check->start_time : 0;
 }
 
+/* A screen may still confirm the old stream of a source that has restarted, and does not send yet. */
+static bool awaits_source(const struct yk_history_check *check,
+                          const struct yk_history_picture *reported)
+{
+    const struct yk_peer *source = yk_peers_find(check->peers, &reported->source);
+
+    return reported->fault == YK_FAULT_SOURCE_OFFLINE && source != nullptr &&
+           source->state == YK_STATE_PENDING;
+}
+
 /* How long the picture has to differ from what was reported, to be more than a passing state. */
 static yk_time delay_of(const struct yk_history_check *check, const struct yk_history_node *node,
                         const struct yk_history_picture *picture,
@@ -77,7 +87,10 @@ static yk_time delay_of(const struct yk_history_check *check, const struct yk_hi
                    ? usual
                    : 0;
     case YK_HISTORY_IMPAIRED: /* a fallback ends once the source is stable */
-        return is_starting && picture->fallback.size > 0 ? YK_RETRY_MAX : usual;
+        if (is_starting && picture->fallback.size > 0) {
+            return YK_RETRY_MAX;
+        }
+        return awaits_source(check, reported) ? check->start_time : usual;
     case YK_HISTORY_FAILING: /* an attempt takes a while to fail again */
         return verdict->impact == YK_IMPACT_WAITING ? YK_RETRY_MAX : SETTLE_TIME;
     case YK_HISTORY_RELAPSED:

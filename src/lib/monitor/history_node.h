@@ -42,6 +42,7 @@ struct yk_history_entry {
     bool is_switch;         /* the source or the tile has changed */
     bool is_meanwhile;      /* it was found after a gap, so its time is not known */
     bool is_unclean;        /* RETURNED, RESTARTED: its agent has started without a bye */
+    bool is_still_silent;   /* GAP_ENDED: it has timed out, and no other host was heard */
     enum yk_fault fault;    /* the fault or warning that has begun or ended */
     /* RETURNED: the absence; GAP: the silence or the clock's step; 0: not known */
     yk_time duration;

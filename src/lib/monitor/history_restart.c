@@ -8,14 +8,13 @@ void yk_restart_event(struct yk_restart *restart, const struct yk_peer *peer,
     const uint8_t *from = received->from.ip;
     bool is_same_sender =
         !peer->source.is_two && memcmp(peer->source.address.ip, from, sizeof restart->host) == 0;
-    bool may_have_stopped = may_have_missed_bye || peer->presence == YK_PRESENCE_GONE ||
-                            restart->state == YK_RESTART_STOPPING;
+    bool has_stopped = peer->presence == YK_PRESENCE_GONE || restart->state == YK_RESTART_STOPPING;
 
     if (received->frame.as.evt.event == YK_EVENT_STOPPING) {
         restart->state = YK_RESTART_STOPPING;
     } else if (received->frame.as.evt.event == YK_EVENT_STARTED) {
-        restart->state =
-            is_same_sender && !may_have_stopped ? YK_RESTART_SUSPECTED : YK_RESTART_NONE;
+        restart->state = is_same_sender && !has_stopped ? YK_RESTART_SUSPECTED : YK_RESTART_NONE;
+        restart->may_have_missed_bye = may_have_missed_bye;
         memcpy(restart->host, peer->traits.address.ip, sizeof restart->host);
     }
 }
@@ -27,7 +26,7 @@ bool yk_restart_announcement(struct yk_restart *restart, const struct yk_peer *p
     if (restart->state != YK_RESTART_SUSPECTED) {
         return false;
     }
-    restart->state = is_same_host ? YK_RESTART_UNCLEAN : YK_RESTART_NONE;
+    restart->state = is_same_host ? YK_RESTART_PROVEN : YK_RESTART_NONE;
     return true;
 }
 

@@ -17,9 +17,6 @@ enum yk_silence {
     YK_SILENCE_UNDATED /* it has really gone, at some time in the gap that has just ended */
 };
 
-/* True if a gap has taken a part of the time since `since` in which the node could be heard. */
-bool yk_silence_is_excused(const struct yk_silences *silences, const struct yk_peer *peer,
-                           yk_time since);
 /* Handles an announcement. True if it is the node's first after a gap, so that its news has no time. */
 bool yk_silence_end(struct yk_silences *silences, const struct yk_peer *peer, yk_time now);
 enum yk_silence yk_silence_of(const struct yk_silences *silences, const struct yk_id *id,

@@ -46,7 +46,8 @@ const char *yk_gap_cause_name(enum yk_gap_cause cause)
                                         [YK_GAP_NETWORK] = "network",
                                         [YK_GAP_SUSPEND] = "suspend",
                                         [YK_GAP_CLOCK_BACK] = "clock-back",
-                                        [YK_GAP_CAPTURE] = "capture"};
+                                        [YK_GAP_CAPTURE] = "capture",
+                                        [YK_GAP_SILENCE] = "silence"};
 
     return names[cause];
 }
@@ -217,6 +218,12 @@ static void add_gap(char *out, const struct yk_history_entry *entry)
         ADD(out, "gap: no frames for %s; the capture was interrupted, or all nodes were silent",
             duration);
         break;
+    case YK_GAP_SILENCE:
+        ADD(out,
+            "gap: all other hosts fell silent at once, %s ago; they are down, or their "
+            "multicast no longer reaches this host",
+            duration);
+        break;
     }
 }
 
@@ -241,7 +248,7 @@ static void add_entry(char *out, const struct yk_site *site, const struct yk_his
         add_picture(out, site, entry);
         break;
     case YK_HISTORY_RESTARTED:
-        ADD(out, UNCLEAN);
+        ADD(out, "%s", entry->is_unclean ? UNCLEAN : "restarted");
         break;
     case YK_HISTORY_SWITCHED:
         add_picture(out, site, entry);
@@ -294,6 +301,9 @@ static void add_entry(char *out, const struct yk_site *site, const struct yk_his
         break;
     case YK_HISTORY_GAP_ENDED:
         ADD(out, "the gap has ended");
+        if (entry->is_still_silent) {
+            ADD(out, "no other host is heard, so silent nodes now count as offline");
+        }
         break;
     case YK_HISTORY_KIND_END:
         break;

@@ -14,12 +14,22 @@
 #define HERE 9 /* the listener's host */
 #define LOST " gap: this host has lost its network, and cannot hear other hosts\n"
 #define ENDED " the gap has ended\n"
+#define TIMED_OUT \
+    " the gap has ended; no other host is heard, so silent nodes now count as offline\n"
+#define SILENT(age)                                   \
+    " gap: all other hosts fell silent at once, " age \
+    " ago; they are down, or their multicast no longer reaches this host\n"
+#define FIREWALL                                                                               \
+    "Firewall: the host's firewall drops incoming control traffic, so the device receives no " \
+    "commands"
 #define UNCLEAN "restarted without a clean stop (a crash or a power cut)"
 
 static const uint8_t here[4] = {10, 0, 0, HERE};
 static struct snoop_rig rig;
 static struct yk_history *history;
-static struct yk_ann cam, tv;     /* announced every second while they have a role */
+static struct yk_ann cam, tv; /* announced every second while they have a role */
+static struct yk_ann local;   /* likewise, from HERE */
+static bool is_capture;
 static uint8_t cam_host, tv_host; /* the last bytes of their addresses */
 static bool is_forwarded;         /* frames of other hosts than HERE arrive */
 static char lines[8192];
@@ -57,7 +67,7 @@ static void follow(void)
 
 static void announce(const char *id, const struct yk_ann *ann)
 {
-    rig.from.ip[3] = ann == &tv ? tv_host : cam_host;
+    rig.from.ip[3] = ann == &local ? HERE : ann == &tv ? tv_host : cam_host;
     if (ann->role != YK_ROLE_NONE && (is_forwarded || rig.from.ip[3] == HERE)) {
         snoop_frame(&rig, id, &(struct yk_frame){.type = YK_TYPE_ANN, .as.ann = *ann});
         follow();
@@ -69,6 +79,7 @@ static void pass(unsigned seconds)
     for (; seconds > 0; seconds--) {
         announce("cam", &cam);
         announce("tv", &tv);
+        announce("local", &local);
         rig.now += YK_SECOND;
         while (yk_history_deadline(history) <= rig.now) {
             yk_history_tick(history);
@@ -94,7 +105,10 @@ static void start_on(uint8_t host_of_cam, uint8_t host_of_tv)
 {
     snoop_init(&rig);
     history = yk_history_new(rig.observer, on_entry, NULL);
-    yk_history_network(history, true, here, rig.now);
+    if (!is_capture) {
+        yk_history_network(history, true, here, rig.now);
+    }
+    local = (struct yk_ann){};
     cam_host = host_of_cam;
     tv_host = host_of_tv;
     is_forwarded = true;
@@ -124,6 +138,7 @@ static void stop(void)
 {
     pass(60);
     expect("");
+    is_capture = false;
     free(history);
     snoop_fini(&rig);
 }
@@ -241,6 +256,32 @@ START_TEST(a_source_that_times_out_takes_its_screens_picture)
     cam.role = YK_ROLE_PRODUCER;
     pass(1);
     expect("cam back after 20 s\ntv shows cam again\n");
+    stop();
+}
+END_TEST
+
+START_TEST(an_outage_does_not_end_before_the_source_sends)
+{
+    start_on(1, 2);
+    for (int is_switched = 0; is_switched < 2; is_switched++) {
+        snoop_bye(&rig, "cam");
+        follow();
+        lines[0] = '\0';
+        set(&cam, YK_STATE_PENDING, YK_FAULT_NOT_READY);
+        pass(3); /* the screen is still active */
+        expect("");
+        if (is_switched) {
+            switch_to(nullptr, "op-b");
+            set(&tv, YK_STATE_IDLE, YK_FAULT_NONE);
+            announce("tv", &tv);
+            expect("tv has no source\n");
+        }
+        set(&cam, YK_STATE_ACTIVE, YK_FAULT_NONE);
+        pass(1);
+        ck_assert_str_eq(lines, is_switched ? "cam back after 3.0 s\n"
+                                            : "cam back after 3.0 s\ntv shows cam again\n");
+        lines[0] = '\0';
+    }
     stop();
 }
 END_TEST
@@ -481,7 +522,7 @@ START_TEST(a_gap_ends_40_s_after_the_carrier_returns)
     pass(39); /* this host's own frames do not end it */
     expect(LOST);
     pass(2);
-    expect(ENDED "tv meanwhile: Offline: not heard since the gap [offline]\n");
+    expect(TIMED_OUT "tv meanwhile: Offline: not heard since the gap [offline]\n");
     stop();
 }
 END_TEST
@@ -537,8 +578,8 @@ START_TEST(this_hosts_screen_learns_after_a_gap_that_its_source_has_died)
     expect(LOST "tv Network fault: it does not hear cam [source-unreachable]\n");
     set_cable(true);
     pass(45);
-    expect(ENDED "cam meanwhile: Offline: not heard since the gap [offline]\n"
-                 "tv meanwhile: Source offline: cam is offline [source-offline]\n");
+    expect(TIMED_OUT "cam meanwhile: Offline: not heard since the gap [offline]\n"
+                     "tv meanwhile: Source offline: cam is offline [source-offline]\n");
     stop();
 }
 END_TEST
@@ -556,7 +597,7 @@ START_TEST(without_an_address_this_hosts_nodes_are_not_blamed_either)
     cam.role = YK_ROLE_PRODUCER;
     tv.role = YK_ROLE_CONSUMER;
     pass(40);
-    expect(LOST ENDED);
+    expect(LOST TIMED_OUT);
     stop();
 }
 END_TEST
@@ -673,6 +714,139 @@ START_TEST(other_starts_are_not_called_unclean)
 }
 END_TEST
 
+/* ---- silence that cannot be attributed */
+
+static void add_local(void)
+{
+    local = (struct yk_ann){.role = YK_ROLE_CONSUMER,
+                            .kind = YK_KIND_HDMI,
+                            .name = yk_slice_of("local"),
+                            .state = YK_STATE_IDLE};
+    pass(1);
+    expect("local online; has no source\n");
+}
+
+START_TEST(hosts_that_fall_silent_at_once_are_a_gap_live_and_in_a_capture)
+{
+    for (int variant = 0; variant < 4; variant++) {
+        is_capture = variant & 1;
+        start_on(1, 2);
+        if (variant & 2) {
+            add_local();
+        }
+        for (int time = 0; time < 2; time++) {
+            is_forwarded = false;
+            pass(30);
+            is_forwarded = true;
+            pass(3);
+            expect(SILENT("7.0 s") ENDED);
+        }
+        stop();
+    }
+}
+END_TEST
+
+START_TEST(a_firewall_that_hides_this_hosts_nodes_too_blames_none)
+{
+    start_on(HERE, 2);
+    cam.role = YK_ROLE_NONE; /* it is the first to time out */
+    pass(1);
+    tv.role = YK_ROLE_NONE;
+    pass(20);
+    cam.role = YK_ROLE_PRODUCER;
+    tv.role = YK_ROLE_CONSUMER;
+    pass(10);
+    expect(SILENT("6.0 s") ENDED);
+    stop();
+}
+END_TEST
+
+START_TEST(one_dead_host_is_no_gap)
+{
+    for (int variant = 0; variant < 4; variant++) {
+        is_capture = variant & 1;
+        start_on(1, variant & 2 ? HERE : 2);
+        cam.role = YK_ROLE_NONE;
+        pass(6);
+        expect("cam Offline: last seen 7.0 s ago; last state: active [offline]\n"
+               "tv Source offline: cam is offline [source-offline]\n");
+        tv.role = YK_ROLE_NONE;
+        pass(6);
+        expect("tv Offline: last seen 7.0 s ago; last state: active [offline]\n");
+        stop();
+    }
+}
+END_TEST
+
+START_TEST(dead_hosts_are_no_gap_while_another_is_heard)
+{
+    start_on(1, 2);
+    add_local();
+    tv.role = local.role = YK_ROLE_NONE;
+    pass(6);
+    expect("tv Offline: last seen 7.0 s ago; last state: active [offline]\n"
+           "local Offline: last seen 7.0 s ago; last state: idle [offline]\n");
+    stop();
+}
+END_TEST
+
+START_TEST(a_power_cut_of_the_site_stays_visible)
+{
+    start_on(1, 2);
+    is_forwarded = false;
+    pass(20);
+    is_forwarded = true;
+    send_event(2, YK_EVENT_STARTED);
+    pass(10);
+    expect(SILENT("7.0 s") ENDED "tv meanwhile: restarted\n");
+    is_forwarded = false;
+    pass(42);
+    expect(SILENT("7.0 s") TIMED_OUT "cam meanwhile: Offline: not heard since the gap [offline]\n"
+                                     "tv meanwhile: Offline: not heard since the gap [offline]\n");
+    is_forwarded = true;
+    send_event(2, YK_EVENT_STARTED);
+    pass(10);
+    expect("cam back\ntv back; shows cam\n");
+    stop();
+}
+END_TEST
+
+START_TEST(a_capture_without_frames_blames_only_who_stays_silent)
+{
+    is_capture = true;
+    start_on(1, 2);
+    add_local();
+    is_forwarded = false; /* the capturing host becomes known */
+    pass(10);
+    is_forwarded = true;
+    pass(10);
+    expect(SILENT("7.0 s") ENDED);
+    yk_history_gap(history, YK_GAP_CAPTURE, 600 * YK_SECOND, rig.now);
+    cam.role = tv.role = local.role = YK_ROLE_NONE;
+    lines[0] = '\0';
+    pass(600);
+    cam.role = YK_ROLE_PRODUCER;
+    local.role = YK_ROLE_CONSUMER;
+    pass(10);
+    expect(ENDED "tv meanwhile: Offline: not heard since the gap [offline]\n");
+    stop();
+}
+END_TEST
+
+START_TEST(a_screen_behind_a_firewall_is_blamed_instead_of_its_source)
+{
+    start_on(1, 2);
+    set(&cam, YK_STATE_ACTIVE, YK_FAULT_CONTROL_BLOCKED); /* which leaves its screens alone */
+    pass(10);
+    expect("cam " FIREWALL " [control-blocked]\n");
+    tv.state = YK_STATE_PENDING;
+    tv.faults = YK_FAULTS(YK_FAULT_SOURCE_UNREACHABLE, YK_FAULT_CONTROL_BLOCKED);
+    pass(10);
+    expect("tv " FIREWALL " [source-unreachable]\n");
+    stop();
+}
+END_TEST
+
 START_TEST(the_original_gets_time_to_return_when_its_clone_stops)
 {
     struct yk_frame dropped = {.type = YK_TYPE_BYE, .seq = 3};
@@ -729,6 +903,14 @@ int main(void)
                                   a_clock_that_is_set_back_is_a_gap_while_frames_are_dropped,
                                   a_start_without_a_stop_is_told,
                                   other_starts_are_not_called_unclean,
+                                  an_outage_does_not_end_before_the_source_sends,
+                                  hosts_that_fall_silent_at_once_are_a_gap_live_and_in_a_capture,
+                                  a_firewall_that_hides_this_hosts_nodes_too_blames_none,
+                                  one_dead_host_is_no_gap,
+                                  dead_hosts_are_no_gap_while_another_is_heard,
+                                  a_power_cut_of_the_site_stays_visible,
+                                  a_capture_without_frames_blames_only_who_stays_silent,
+                                  a_screen_behind_a_firewall_is_blamed_instead_of_its_source,
                                   the_original_gets_time_to_return_when_its_clone_stops,
                                   NULL};
 
