@@ -73,16 +73,16 @@ def one_life(lab, enc, dec, env, observer):
         any(h.verdict == "accept" and h.frame["type"] == "ann" and h.frame["origin"] == origin
             and h.frame["body"]["state"] == "active" for h in observer.heard[mark:]) for origin in ("enc", "dec")))
     said = {"pair": pair.out, "state": dec.state_file.read_text()}
+    for origin in ("enc", "dec"):  # before yoke why, whose token is random
+        last = [h for h in observer.heard if h.verdict == "accept" and h.frame["origin"] == origin
+                and h.frame["type"] == "ann" and h.frame["body"]["state"] == "active"][-1]
+        said[f"wire {origin}"] = last.raw.decode()
     said["list"] = exits(dec.yoke("list", "--json", env=env), 0, "list").out
     links = exits(dec.yoke("why", "dec", "--json", env=env), 0, "why").out.splitlines()
     said["why"] = str([link for link in links if '"querier"' not in link])  # whether one has asked by now
     said["check"] = exits(agent.yoke(dec.host, "agent", "--config", dec.config_file, "--check", env=env), 0, "check").out
     said["metrics"] = web.ask(dec.host, PORT, "/metrics").body.decode()
     said["http state"] = web.ask(dec.host, PORT, "/api/v1/state").body.decode()
-    for origin in ("enc", "dec"):
-        last = [h for h in observer.heard if h.verdict == "accept" and h.frame["origin"] == origin
-                and h.frame["type"] == "ann" and h.frame["body"]["state"] == "active"][-1]
-        said[f"wire {origin}"] = last.raw.decode()
     said["drops"] = str([h.verdict for h in observer.heard[mark:] if h.verdict not in ("accept", "dup")])
     equal((enc.stop(), dec.stop()), (0, 0), "stop")
     return {name: shape(text) for name, text in said.items()}

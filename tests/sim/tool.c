@@ -214,7 +214,14 @@ static void send_requests(struct world *world, struct tool *tool)
     uint8_t detail[YK_FRAME_MAX];
 
     for (size_t i = 0; i < 2 && nodes[i]->size > 0; i++) {
-        send_event(world, tool, YK_EVENT_ANNOUNCE, yk_node_event_write(nodes[i], NULL, detail));
+        char token[YK_TOKEN_SIZE + 1];
+
+        /* Some requests repeat a token, and some have none. */
+        snprintf(token, sizeof token, "t%07x",
+                 (unsigned)(tool->number << 8 | (tool->seq >> 3 & 0xff)) & 0xfffffff);
+        send_event(
+            world, tool, YK_EVENT_ANNOUNCE,
+            yk_node_event_write(nodes[i], nullptr, tool->seq % 5 > 0 ? token : nullptr, detail));
     }
 }
 

@@ -113,9 +113,9 @@ static inline void receive_event(enum yk_event event, const char *id, uint8_t ho
         .origin = yk_id_from("cli-host"),
         .seq = ++seq,
         .ts_ms = yk_control_wall_ms(bar.control),
-        .as.evt = {
-            .event = event,
-            .detail = yk_node_event_write(&node, event == YK_EVENT_REMOVED ? NULL : &ann, detail)}};
+        .as.evt = {.event = event,
+                   .detail = yk_node_event_write(&node, event == YK_EVENT_REMOVED ? NULL : &ann,
+                                                 nullptr, detail)}};
     struct yk_slice raw = {bytes, yk_frame_encode(&frame, &open_mode, bytes)};
 
     bar_step((struct yk_control_input){.kind = YK_CONTROL_DATAGRAM,

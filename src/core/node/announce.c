@@ -65,6 +65,17 @@ static void list_in_turns(struct yk_frame *frame, struct yk_extras *extras,
     }
 }
 
+static void cut_answers(struct yk_frame *frame, char *answers, const struct yk_outbox *outbox)
+{
+    struct yk_ann *ann = &frame->as.ann;
+
+    while (ann->answers.size >= YK_TOKEN_SIZE && !fits(frame, outbox)) {
+        ann->answers.size = (ann->answers.size / YK_TOKEN_SIZE - 1) * YK_TOKEN_SIZE;
+        answers[ann->answers.size++] = YK_MORE_TOKENS;
+    }
+    ann->has_answers = fits(frame, outbox);
+}
+
 /* What a full frame gives up, in this order. yk_node_fits reserves no room for any of it, so that
  * media that fill the frame remain valid. */
 enum optional {
@@ -146,6 +157,7 @@ static void shorten(struct yk_frame *frame, struct yk_extras *extras,
     if (!fits(frame, outbox) && (ann->listed & (ann->listed - 1)) != 0) {
         list_in_turns(frame, extras, outbox);
     }
+    cut_answers(frame, extras->answers, outbox);
     if (ann->alias.size > 0 && !has_room_for_alias(*frame, outbox)) {
         ann->alias.size = 0;
     }
@@ -174,6 +186,8 @@ bool yk_announce(struct yk_outbox *outbox, const struct yk_node_options *options
     ann->evidence = (struct yk_slice){status->evidence, status->evidence_size};
     ann->faults = status->faults;
     ann->alias = extras->alias;
+    ann->has_answers = true;
+    ann->answers = yk_slice_of(extras->answers);
     ann->traits = extras->traits;
     /* The driver's report arrives one input before its traits. */
     if ((ann->state == YK_STATE_ACTIVE && !yk_faults_has(ann->faults, YK_FAULT_OFF_HOURS)) ||

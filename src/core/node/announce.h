@@ -10,6 +10,7 @@ struct yk_extras {
     struct yk_traits traits;
     struct yk_settings settings; /* only keys in traits.can */
     enum yk_setting next;        /* the first key to list when not all of them fit */
+    char answers[YK_FRAME_MAX];  /* the tokens since the last announcement */
 };
 
 /* Sends the announcement, shortened to fit if necessary. False when no sequence number was left:

@@ -181,6 +181,7 @@ static void announce(struct yk_node *node)
         node->announce_pending = true; /* announced when sequence numbers are available again */
     }
     node->wants_key_frame = false;
+    node->extras.answers[0] = '\0';
     if (pairing != NULL) { /* we may have missed an intent ourselves */
         yk_intents_consumer_at(&node->intents, &node->options.id, &pairing->version,
                                node->outbox.now,

@@ -10,6 +10,7 @@ static const char *const envelope_names[] = {"body", "origin", "seq", "sig", "ts
 enum ann {
     ANN_ADDRESS,
     ANN_ALIAS,
+    ANN_ANSWERS,
     ANN_APPLYING,
     ANN_CAN,
     ANN_DECODES,
@@ -41,37 +42,13 @@ enum ann {
     ANN_WARNINGS,
     ANN_COUNT
 };
-static const char *const ann_names[] = {"address",
-                                        "alias",
-                                        "applying",
-                                        "can",
-                                        "decodes",
-                                        "device",
-                                        "display",
-                                        "driver_status",
-                                        "err",
-                                        "faults",
-                                        "keeps",
-                                        "key_frame",
-                                        "kind",
-                                        "mac",
-                                        "mac_found",
-                                        "media",
-                                        "name",
-                                        "pairing",
-                                        "preview",
-                                        "private",
-                                        "role",
-                                        "settings",
-                                        "settings_partial",
-                                        "showing",
-                                        "state",
-                                        "system",
-                                        "tuned",
-                                        "tv",
-                                        "volume",
-                                        "wake",
-                                        "warnings"};
+static const char *const ann_names[] = {
+    "address",   "alias",   "answers",       "applying",  "can",      "decodes",
+    "device",    "display", "driver_status", "err",       "faults",   "keeps",
+    "key_frame", "kind",    "mac",           "mac_found", "media",    "name",
+    "pairing",   "preview", "private",       "role",      "settings", "settings_partial",
+    "showing",   "state",   "system",        "tuned",     "tv",       "volume",
+    "wake",      "warnings"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -424,6 +401,8 @@ bool yk_ann_read(struct yk_decoder *decoder, size_t object, struct yk_ann *ann)
         return false;
     }
     read_alias(decoder, members[ANN_ALIAS], ann);
+    ann->has_answers = is(decoder, members[ANN_ANSWERS], YK_JSON_STRING);
+    ann->answers = word(decoder, members[ANN_ANSWERS]);
     read_traits(decoder, members, &ann->traits);
     read_settings(decoder, members, ann);
     return read_err(decoder, members[ANN_ERR], ann) && read_role_part(decoder, members, ann);

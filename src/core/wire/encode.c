@@ -62,6 +62,10 @@ static void write_traits(struct yk_json_writer *writer, const struct yk_ann *ann
         yk_json_key(writer, "alias");
         yk_json_string(writer, ann->alias);
     }
+    if (ann->has_answers) {
+        yk_json_key(writer, "answers");
+        yk_json_string(writer, ann->answers);
+    }
     if (traits->is_applying) {
         yk_json_key(writer, "applying");
         yk_json_raw(writer, yk_slice_of("true"));

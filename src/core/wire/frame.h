@@ -8,6 +8,9 @@
 #include "core/wire/protocol.h"
 #include "core/wire/traits.h"
 
+constexpr size_t YK_TOKEN_SIZE = 8;
+constexpr char YK_MORE_TOKENS = '+'; /* ends answers that are incomplete */
+
 /* Texts in these structs are UTF-8 without JSON escapes. `media` and `detail` are canonical JSON
  * objects, which are passed on unread. The slices of a decoded frame point into its `struct
  * yk_decoder` or into the datagram, and are valid until the next decode. The slices of a frame
@@ -26,6 +29,8 @@ struct yk_ann {
     struct yk_slice evidence;  /* driver_status.detail */
     yk_faults faults;
     bool wants_key_frame; /* only for consumers: loss has damaged the picture */
+    bool has_answers;
+    struct yk_slice answers; /* the tokens of requests (docs/protocol.md#announce) */
     struct yk_traits traits;
     yk_setting_set listed; /* the keys that the member `settings` has */
     bool is_partial;       /* the other keys did not fit, so nothing is known of them */

@@ -1,7 +1,7 @@
 #include "core/wire/node_event.h"
 
 struct yk_slice yk_node_event_write(const struct yk_id *node, const struct yk_ann *ann,
-                                    uint8_t out[YK_FRAME_MAX])
+                                    const char *token, uint8_t out[YK_FRAME_MAX])
 {
     struct yk_json_writer writer;
 
@@ -15,16 +15,20 @@ struct yk_slice yk_node_event_write(const struct yk_id *node, const struct yk_an
     }
     yk_json_key(&writer, "node");
     yk_json_string(&writer, yk_slice_of(node->text));
+    if (token != nullptr) {
+        yk_json_key(&writer, "token");
+        yk_json_string(&writer, yk_slice_of(token));
+    }
     yk_json_close(&writer, '}');
     return (struct yk_slice){out, writer.size};
 }
 
-static bool read_node(const struct yk_json *json, size_t detail, struct yk_id *node)
+static bool read_id(const struct yk_json *json, size_t detail, const char *key, struct yk_id *id)
 {
-    size_t token = yk_json_member(json, detail, "node");
+    size_t token = yk_json_member(json, detail, key);
 
     return token != 0 && json->tokens[token].type == YK_JSON_STRING &&
-           yk_id_parse(node, yk_json_raw_string(json, token));
+           yk_id_parse(id, yk_json_raw_string(json, token));
 }
 
 static bool is_event(const struct yk_frame *frame, enum yk_event event)
@@ -32,22 +36,28 @@ static bool is_event(const struct yk_frame *frame, enum yk_event event)
     return frame->type == YK_TYPE_EVT && frame->as.evt.event == event;
 }
 
-static bool read_event(const struct yk_frame *frame, enum yk_event event, struct yk_id *node)
+static bool read_event(const struct yk_frame *frame, enum yk_event event, const char *key,
+                       struct yk_id *id)
 {
     struct yk_json json;
 
     return is_event(frame, event) && yk_json_index_canonical(&json, frame->as.evt.detail) &&
-           read_node(&json, 0, node);
+           read_id(&json, 0, key, id);
 }
 
 bool yk_removed_event_read(const struct yk_frame *frame, struct yk_id *node)
 {
-    return read_event(frame, YK_EVENT_REMOVED, node);
+    return read_event(frame, YK_EVENT_REMOVED, "node", node);
 }
 
 bool yk_announce_event_read(const struct yk_frame *frame, struct yk_id *node)
 {
-    return read_event(frame, YK_EVENT_ANNOUNCE, node);
+    return read_event(frame, YK_EVENT_ANNOUNCE, "node", node);
+}
+
+bool yk_announce_token_read(const struct yk_frame *frame, struct yk_id *token)
+{
+    return read_event(frame, YK_EVENT_ANNOUNCE, "token", token) && token->size == YK_TOKEN_SIZE;
 }
 
 bool yk_cannot_save_event_read(const struct yk_frame *frame, struct yk_decoder *decoder,
@@ -63,6 +73,6 @@ bool yk_cannot_save_event_read(const struct yk_frame *frame, struct yk_decoder *
     size_t body = yk_json_member(json, detail, "announcement");
 
     *ann = (struct yk_ann){0};
-    return read_node(json, detail, node) && body != 0 &&
+    return read_id(json, detail, "node", node) && body != 0 &&
            json->tokens[body].type == YK_JSON_OBJECT && yk_ann_read(decoder, body, ann);
 }

@@ -1,5 +1,5 @@
-/* ping.h - finds out whether a node hears this host, from how it answers `announce` requests
- * (docs/protocol.md#announce). No I/O, no clock: the caller sends the requests. */
+/* ping.h - finds out whether a node hears this host, by whether it returns the token of an `announce`
+ * request (docs/protocol.md#announce). No I/O, no clock: the caller sends the requests. */
 #pragma once
 
 #include "diagnosis/path.h"
@@ -10,31 +10,29 @@ enum yk_ping_result {
     YK_PING_NO,
     /* The others prove nothing. */
     YK_PING_OFFLINE,
-    YK_PING_FOREIGN, /* another implementation need not answer */
+    YK_PING_UNABLE,  /* it does not say that it can answer */
     YK_PING_RELAYED, /* no answer, but a relay need not pass the request on */
-    YK_PING_UNCLEAR, /* frames were lost, or the node announces itself early for other reasons */
+    YK_PING_UNCLEAR, /* frames were lost, or had no room for the token */
     YK_PING_NOT_SENT
 };
 
 struct yk_ping {
     struct yk_id node;
     enum yk_ping_result result;
-    yk_time delay;  /* of the answer, with YK_PING_YES */
+    char token[YK_TOKEN_SIZE + 1];
+    yk_time delay;  /* from the first request to the answer, with YK_PING_YES */
     int send_error; /* an errno, with YK_PING_NOT_SENT */
-    yk_time due;    /* when yk_ping_ask is needed next, and after each frame */
+    yk_time due;    /* when yk_ping_ask is needed next */
     /* Only ping.c uses the rest. */
-    bool is_relayed;
-    bool is_contested; /* another tool has asked since the last announcement */
-    yk_time began, asked_at;
-    int64_t announced_ms; /* by the node's clock; 0: no announcement yet */
-    unsigned requests;    /* since that announcement */
-    unsigned answers;     /* to consecutive requests */
-    unsigned silences;    /* consecutive regular intervals in which every request was ignored */
+    bool is_relayed, is_heard;
+    yk_time began;
+    unsigned requests; /* since the last miss */
+    unsigned misses;   /* announcements that should have had the token */
 };
 
 /* Starts afresh with `ping->node`. */
-void yk_ping_begin(struct yk_ping *ping, const struct yk_peers *peers, yk_time now);
-/* True when a request is to be sent now. Gives up after 6 s, or 11 s if the node ignores them. */
+void yk_ping_begin(struct yk_ping *ping, const struct yk_peers *peers, unsigned token, yk_time now);
+/* True when a request is to be sent now. Gives up after 10 s. */
 bool yk_ping_ask(struct yk_ping *ping, yk_time now);
 /* Takes each accepted frame, except the caller's own. */
 void yk_ping_receive(struct yk_ping *ping, const struct yk_frame *frame, yk_time now);

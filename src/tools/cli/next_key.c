@@ -89,29 +89,25 @@ static void swap_keys(struct yk_auth *auth)
 /* `pings` has room for twice `count`: the silent nodes are asked again with the current key. */
 static void ask_all(struct yk_transmitter *transmitter, struct yk_ping *pings, size_t count)
 {
-    size_t silent = 0;
-
     swap_keys(&transmitter->context->access.auth);
     yk_ping_loop(transmitter, pings, count);
     swap_keys(&transmitter->context->access.auth);
     for (size_t i = 0; i < count; i++) {
         if (pings[i].result == YK_PING_NO) {
-            pings[count + silent++].node = pings[i].node;
+            pings[count + i].node = pings[i].node;
         }
     }
-    yk_ping_loop(transmitter, pings + count, silent);
+    yk_ping_loop(transmitter, pings + count, count);
 }
 
 static int report(const struct yk_context *context, const struct yk_ping *pings, size_t count,
                   bool json)
 {
-    const struct yk_ping *again = pings + count;
     size_t sums[YK_CHECK_UNCHECKED + 1] = {0};
 
     for (size_t i = 0; i < count; i++) {
-        const struct yk_check check = verdict_of(context, &pings[i], again);
+        const struct yk_check check = verdict_of(context, &pings[i], &pings[count + i]);
 
-        again += pings[i].result == YK_PING_NO;
         sums[check.verdict]++;
         if (json || check.verdict != YK_CHECK_OK) {
             yk_writer(json)->check(stdout, &pings[i].node, &check);

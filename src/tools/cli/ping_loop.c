@@ -22,7 +22,7 @@ static void on_frame(void *owner, const struct yk_frame *frame, yk_time now)
 static bool advance(struct yk_transmitter *transmitter, struct yk_ping *ping)
 {
     if (yk_ping_ask(ping, yk_now())) {
-        yk_transmitter_send_request(transmitter, &ping->node);
+        yk_transmitter_send_request(transmitter, &ping->node, ping->token);
         if (transmitter->error != 0) {
             ping->result = YK_PING_NOT_SENT;
             ping->send_error = transmitter->error;
@@ -42,7 +42,7 @@ void yk_ping_loop(struct yk_transmitter *transmitter, struct yk_ping *list, size
 
         for (size_t i = 0; i < count && open < PINGS_AT_ONCE; i++) {
             if (i == pings.begun) {
-                yk_ping_begin(&list[pings.begun++], peers, yk_now());
+                yk_ping_begin(&list[pings.begun++], peers, transmitter->token++, yk_now());
             }
             if (advance(transmitter, &list[i])) {
                 due = yk_earlier(due, list[i].due);

@@ -42,7 +42,8 @@ bool yk_transmitter_init(struct yk_transmitter *transmitter, struct yk_context *
 {
     *transmitter = (struct yk_transmitter){
         .context = context, .seq = (uint64_t)yk_wall_now(), .asks_left = ASK_TIMES};
-    return make_origin(&context->observer->site.self, why);
+    return make_origin(&context->observer->site.self, why) &&
+           yk_random(&transmitter->token, sizeof transmitter->token, why);
 }
 
 void yk_transmitter_send(struct yk_transmitter *transmitter, struct yk_frame *frame)
@@ -71,12 +72,13 @@ void yk_transmitter_send_settings(struct yk_transmitter *transmitter, const stru
     } while (yk_settings_written(&rest) != 0);
 }
 
-void yk_transmitter_send_request(struct yk_transmitter *transmitter, const struct yk_id *node)
+void yk_transmitter_send_request(struct yk_transmitter *transmitter, const struct yk_id *node,
+                                 const char *token)
 {
     struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_ANNOUNCE};
     uint8_t detail[YK_FRAME_MAX];
 
-    frame.as.evt.detail = yk_node_event_write(node, NULL, detail);
+    frame.as.evt.detail = yk_node_event_write(node, nullptr, token, detail);
     yk_transmitter_send(transmitter, &frame);
 }
 
@@ -94,7 +96,7 @@ yk_time yk_transmitter_ask(struct yk_transmitter *transmitter, const char *const
         for (size_t i = 0; i < count; i++) {
             if (yk_id_parse(&id, yk_slice_of(words[i])) &&
                 !yk_peers_is_live(&context->observer->site.peers, &id)) {
-                yk_transmitter_send_request(transmitter, &id);
+                yk_transmitter_send_request(transmitter, &id, nullptr);
                 has_asked = true;
             }
         }

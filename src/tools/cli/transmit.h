@@ -9,6 +9,7 @@ struct yk_transmitter {
     int error;          /* errno of the last send; 0: it succeeded */
     unsigned asks_left; /* how often yk_transmitter_ask may still send; a tool may raise it */
     yk_time ask_at;     /* when it may send again */
+    unsigned token;     /* for the next ping; counts up from a random number */
 };
 
 /* Makes an unpredictable id "PREFIX-HEX". Returns false and fills `why` on an error. */
@@ -23,8 +24,9 @@ void yk_transmitter_send(struct yk_transmitter *transmitter, struct yk_frame *fr
 /* Sends a `set` event with the keys that have a stamp. */
 void yk_transmitter_send_settings(struct yk_transmitter *transmitter, const struct yk_id *node,
                                   const struct yk_settings *settings);
-/* Sends one `announce` event. */
-void yk_transmitter_send_request(struct yk_transmitter *transmitter, const struct yk_id *node);
+/* Sends one `announce` event. `token` may be nullptr. */
+void yk_transmitter_send_request(struct yk_transmitter *transmitter, const struct yk_id *node,
+                                 const char *token);
 /* Asks each node whose ID is among `words`, and which may only not be heard yet, to announce itself
  * (docs/protocol.md#announce). To be called while waiting for them. Returns when to call it again,
  * or `until` if that is earlier or it has finished. */

@@ -34,7 +34,7 @@ static bool send_copies(struct yk_context *context, const struct yk_id *node,
     if (!yk_transmitter_init(&transmitter, context, why) || !yk_context_join(context, why)) {
         return false;
     }
-    frame.as.evt.detail = yk_node_event_write(node, NULL, detail);
+    frame.as.evt.detail = yk_node_event_write(node, nullptr, nullptr, detail);
     for (int i = 0; i < COPIES; i++) {
         yk_time next = yk_now() + COPIES_APART;
 

@@ -1,7 +1,6 @@
 #include <string.h>
 
 #include "core/node/rng.h"
-#include "core/wire/node_event.h"
 #include "diagnosis/ping.h"
 #include "lib/suite.h"
 #include "unit/cli_rig.h"
@@ -11,6 +10,7 @@
 /* A node's cadence as docs/protocol.md#announce gives it, and the network between it and us. */
 struct world {
     bool is_deaf, is_at_limit, is_foreign, is_dead;
+    bool is_full; /* its announcements have no room for a token */
     unsigned loss_percent;
     unsigned lost_frame; /* the number of the only one that is lost; 0: none */
     yk_time rhythm;      /* it announces itself this often by itself; 0: regularly */
@@ -18,6 +18,7 @@ struct world {
     bool has_rival;      /* another tool asks whenever we do, and the node hears that one */
     struct yk_rng rng;
     unsigned frames, requested;
+    bool has_token;
     yk_time now, announced_at, due, request_at;
     struct yk_ping ping;
 };
@@ -45,16 +46,26 @@ static void on_request(struct world *world)
     }
 }
 
+static const char *answers(const struct world *world)
+{
+    if (world->has_token) {
+        return world->is_full ? "+" : world->has_rival ? "0000abce0000abcd" : "0000abcd";
+    }
+    return world->has_rival ? "0000abce" : "";
+}
+
 static void announce(struct world *world)
 {
     struct yk_frame frame = cli_consumer("tv", "TV", YK_STATE_IDLE, NULL, 0, "");
 
+    frame.as.ann.has_answers = !world->is_foreign;
+    frame.as.ann.answers = yk_slice_of(answers(world));
+    world->has_token = false;
     if (world->now >= world->announced_at + 1500 * YK_MS) {
         world->requested = 0;
     }
     world->announced_at = world->now;
     world->due = world->now + interval(world);
-    frame.ts_ms = (int64_t)(world->now / YK_MS);
     if (!world->is_dead && arrives(world)) {
         yk_ping_receive(&world->ping, &frame, world->now);
     }
@@ -62,15 +73,10 @@ static void announce(struct world *world)
 
 static void ask(struct world *world)
 {
-    struct yk_frame frame = {.type = YK_TYPE_EVT, .as.evt.event = YK_EVENT_ANNOUNCE};
-    uint8_t detail[YK_FRAME_MAX];
-
     if (world->has_rival) {
-        frame.as.evt.detail = yk_node_event_write(&world->ping.node, NULL, detail);
-        yk_ping_receive(&world->ping, &frame, world->now);
         on_request(world);
     }
-    if (!world->is_deaf && arrives(world)) {
+    if (!world->is_deaf && arrives(world) && world->request_at < world->now) {
         world->request_at = world->now + world->latency;
     }
 }
@@ -82,21 +88,21 @@ static struct world run(struct world world, unsigned seed)
     static struct cli_rig rig;
 
     cli_rig_init(&rig);
-    frame.as.ann.traits.address.ip[0] = world.is_foreign ? 0 : 10;
     cli_hear(&rig, frame);
     world.rng.state = seed;
-    world.now = CLI_NOW + seed * YK_MS;
+    world.now = CLI_NOW + YK_SECOND + seed * YK_MS;
     world.due = world.now + yk_rng_between(&world.rng, 0, interval(&world));
-    world.announced_at = world.now - yk_rng_between(&world.rng, 0, 1000 * YK_MS);
+    world.announced_at = world.now - yk_rng_between(&world.rng, 260 * YK_MS, 1000 * YK_MS);
     world.requested = world.is_at_limit ? 5 : 0;
     world.ping.node = cli_id("tv");
-    yk_ping_begin(&world.ping, &rig.observer.site.peers, world.now);
+    yk_ping_begin(&world.ping, &rig.observer.site.peers, 0xabcd, world.now);
     cli_rig_fini(&rig);
     for (; world.ping.result == YK_PING_ASKING; world.now += YK_MS) {
         if (yk_ping_ask(&world.ping, world.now)) {
             ask(&world);
         }
         if (world.now == world.request_at) {
+            world.has_token = true;
             on_request(&world);
         }
         if (world.now >= world.due) {
@@ -119,7 +125,7 @@ static void expect(struct world world, enum yk_ping_result result, yk_time limit
 
 START_TEST(a_healthy_node_is_proved_at_once)
 {
-    expect((struct world){0}, YK_PING_YES, 1200 * YK_MS);
+    expect((struct world){0}, YK_PING_YES, YK_MS);
 }
 END_TEST
 
@@ -155,35 +161,36 @@ START_TEST(a_lossy_network_fails_no_node)
 }
 END_TEST
 
-START_TEST(regular_announcements_are_no_answers)
+START_TEST(a_slow_answer_counts)
 {
-    expect((struct world){.is_deaf = true}, YK_PING_NO, 11 * YK_SECOND);
-    expect((struct world){.is_deaf = true, .rhythm = 1500 * YK_MS}, YK_PING_NO, 11 * YK_SECOND);
+    expect((struct world){.latency = 1200 * YK_MS}, YK_PING_YES, 1500 * YK_MS);
+    expect((struct world){.latency = 2600 * YK_MS, .rhythm = 250 * YK_MS}, YK_PING_YES,
+           3 * YK_SECOND);
 }
 END_TEST
 
-START_TEST(no_rhythm_of_early_announcements_is_an_answer)
+START_TEST(no_announcement_without_the_token_is_an_answer)
 {
-    for (yk_time rhythm = 250 * YK_MS; rhythm < 1490 * YK_MS; rhythm += 10 * YK_MS) {
-        for (unsigned seed = 1; seed <= 10; seed++) {
-            struct world after = run((struct world){.is_deaf = true, .rhythm = rhythm}, seed);
-
-            ck_assert_int_eq(after.ping.result, YK_PING_UNCLEAR);
-        }
+    expect((struct world){.is_deaf = true}, YK_PING_NO, 8 * YK_SECOND);
+    for (yk_time rhythm = 250 * YK_MS; rhythm <= 1500 * YK_MS; rhythm += 250 * YK_MS) {
+        expect((struct world){.is_deaf = true, .rhythm = rhythm}, YK_PING_NO, 8 * YK_SECOND);
     }
 }
 END_TEST
 
-START_TEST(answers_to_another_tool_prove_nothing)
+START_TEST(another_tool_changes_no_result)
 {
-    expect((struct world){.is_deaf = true, .has_rival = true}, YK_PING_UNCLEAR, 11 * YK_SECOND);
+    expect((struct world){.has_rival = true}, YK_PING_YES, YK_MS);
+    expect((struct world){.is_deaf = true, .has_rival = true}, YK_PING_NO, 8 * YK_SECOND);
 }
 END_TEST
 
-START_TEST(a_dead_node_and_another_implementation_are_not_judged)
+START_TEST(a_node_that_is_dead_or_cannot_answer_is_not_judged)
 {
     expect((struct world){.is_dead = true}, YK_PING_OFFLINE, 3 * YK_SECOND);
-    expect((struct world){.is_foreign = true, .is_deaf = true}, YK_PING_FOREIGN, 0);
+    expect((struct world){.is_foreign = true, .is_deaf = true}, YK_PING_UNABLE, 3 * YK_SECOND);
+    expect((struct world){.is_foreign = true}, YK_PING_UNABLE, YK_MS);
+    expect((struct world){.is_full = true}, YK_PING_UNCLEAR, 11 * YK_SECOND);
 }
 END_TEST
 
@@ -194,10 +201,10 @@ int main(void)
         the_time_is_that_of_the_network,
         neither_the_limit_nor_a_lost_frame_is_silence,
         a_lossy_network_fails_no_node,
-        regular_announcements_are_no_answers,
-        no_rhythm_of_early_announcements_is_an_answer,
-        answers_to_another_tool_prove_nothing,
-        a_dead_node_and_another_implementation_are_not_judged,
+        a_slow_answer_counts,
+        no_announcement_without_the_token_is_an_answer,
+        another_tool_changes_no_result,
+        a_node_that_is_dead_or_cannot_answer_is_not_judged,
         NULL,
     };
     return suite_main("ping", tests);

@@ -233,8 +233,11 @@ END_TEST
 
 START_TEST(as_many_settings_are_listed_as_fit)
 {
+    const struct yk_traits traits = {.can =
+                                         YK_SETTINGS_ALL & ~YK_SETTING_BIT(YK_SETTING_TV_CHANNEL)};
+
     start_widest();
-    rig_traits(&rig, &(struct yk_traits){.can = YK_SETTINGS_ALL}, YK_NO_FAULTS);
+    rig_traits(&rig, &traits, YK_NO_FAULTS);
     hear_set(X_64, "{\"name\":[9007199254740991,\"x\"],\"power\":[5,\"off\"]}");
     rig_settings_saved(&rig, true);
     ck_assert(rig.last.is_partial && __builtin_popcount(rig.last.listed) > 1);

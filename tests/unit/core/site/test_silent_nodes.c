@@ -45,7 +45,7 @@ static void report(const char *text)
     struct yk_id id = id_of(text);
     uint8_t detail[YK_FRAME_MAX];
 
-    send_detail(yk_node_event_write(&id, &ann, detail));
+    send_detail(yk_node_event_write(&id, &ann, nullptr, detail));
 }
 
 START_TEST(a_report_gives_an_offline_node_its_cause_once)
@@ -116,9 +116,9 @@ static bool is_known_after_removal(const char *sender, const char *text)
 {
     struct yk_id id = id_of(text);
     uint8_t detail[YK_FRAME_MAX];
-    struct yk_frame frame = {
-        .type = YK_TYPE_EVT,
-        .as.evt = {.event = YK_EVENT_REMOVED, .detail = yk_node_event_write(&id, NULL, detail)}};
+    struct yk_frame frame = {.type = YK_TYPE_EVT,
+                             .as.evt = {.event = YK_EVENT_REMOVED,
+                                        .detail = yk_node_event_write(&id, NULL, nullptr, detail)}};
 
     ck_assert_int_eq(snoop_frame(&rig, sender, &frame), YK_DROP_NONE);
     return peer_of(text) != NULL;
@@ -160,7 +160,7 @@ START_TEST(the_longest_report_fits_a_frame)
     memset(id.text, 'x', YK_ID_MAX);
     ann.pairing = (struct yk_pairing){.producer = id, .version = {.n = YK_INT_MAX, .author = id}};
     snoop_init(&rig);
-    send_detail(yk_node_event_write(&id, &ann, detail));
+    send_detail(yk_node_event_write(&id, &ann, nullptr, detail));
     ck_assert_int_eq(verdict_of(id.text), YK_FAULT_STATE_NOT_SAVED);
     snoop_fini(&rig);
 }
