@@ -109,7 +109,7 @@ def test_all_that_is_sent_is_canonical_and_has_the_known_members(lab):
         "evt": {"event", "detail"},
         "bye": set(),
     }
-    optional = {"ann": {"address", "can", "decodes", "driver_status", "faults"}, "int": {"producer"}}
+    optional = {"ann": {"address", "answers", "can", "decodes", "driver_status", "faults", "release"}, "int": {"producer"}}
     slugs = {"pairing-applied", "media-up", "media-pending", "media-down", "driver-error",
              "driver-retry", "peer-lost", "peer-returned", "rx-drop", "started", "stopping"}
     for heard in observer.heard:

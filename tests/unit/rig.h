@@ -34,11 +34,12 @@ struct rig {
     uint8_t peer_ip;       /* last byte of the address that others' frames come from */
     uint16_t peer_network; /* and their network */
     bool stopped;
-    yk_faults faults;    /* of the driver's next reports */
-    yk_faults announced; /* in the last announcement */
-    struct yk_ann last;  /* the last announcement; its slices are not valid */
-    char logged[160];    /* the start of the local log's last pairing-applied */
-    char note[160];      /* the start of the last local note's detail */
+    yk_faults faults;           /* of the driver's next reports */
+    yk_faults announced;        /* in the last announcement */
+    struct yk_ann last;         /* the last announcement; its slices are not valid */
+    char answers[YK_FRAME_MAX]; /* of that announcement */
+    char logged[160];           /* the start of the local log's last pairing-applied */
+    char note[160];             /* the start of the last local note's detail */
     unsigned polls, reselects;
     unsigned key_frame_requests; /* in its announcements */
     char trace[16384];

@@ -153,7 +153,8 @@ static void shorten(struct yk_frame *frame, struct yk_extras *extras,
 {
     struct yk_ann *ann = &frame->as.ann;
 
-    ann->has_evidence = false;
+    ann->traits.release[0] = '\0';
+    ann->has_evidence = fits(frame, outbox) && ann->has_evidence;
     if (!fits(frame, outbox) && (ann->listed & (ann->listed - 1)) != 0) {
         list_in_turns(frame, extras, outbox);
     }

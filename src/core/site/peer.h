@@ -16,7 +16,7 @@ struct yk_peer_link {
     uint32_t previous, next;
 };
 
-enum yk_presence {
+enum yk_presence : uint8_t {
     YK_PRESENCE_LIVE = 1, /* announced within YK_PEER_TIMEOUT */
     YK_PRESENCE_LOST,     /* timed out */
     YK_PRESENCE_GONE      /* sent a bye */
@@ -38,7 +38,8 @@ struct yk_peer {
     /* neighbours in the list of live peers; only peers.c uses them */
     uint32_t live_newer, live_older;
     enum yk_presence presence;
-    bool has_clock; /* `clock_ahead_ms` is set */
+    char key[YK_FINGERPRINT_SIZE]; /* fingerprint of its signing key; "" in open mode */
+    bool has_clock;                /* `clock_ahead_ms` is set */
     bool has_err, has_evidence, has_media;
     bool is_confined;  /* see struct yk_place; kept while it announces no media */
     bool is_counted;   /* in yk_peers.census */
@@ -49,8 +50,7 @@ struct yk_peer {
     int64_t clock_ahead_ms; /* timestamp of its last announcement minus our clock */
     yk_time last_ann;
     struct yk_twin twin;
-    struct yk_source source;       /* where its frames come from */
-    char key[YK_FINGERPRINT_SIZE]; /* fingerprint of its signing key; "" in open mode */
+    struct yk_source source; /* where its frames come from */
     enum yk_role role;
     enum yk_kind kind;
     enum yk_state state;

@@ -29,6 +29,7 @@ enum ann {
     ANN_PAIRING,
     ANN_PREVIEW,
     ANN_PRIVATE,
+    ANN_RELEASE,
     ANN_ROLE,
     ANN_SETTINGS,
     ANN_PARTIAL,
@@ -43,12 +44,12 @@ enum ann {
     ANN_COUNT
 };
 static const char *const ann_names[] = {
-    "address",   "alias",   "answers",       "applying",  "can",      "decodes",
-    "device",    "display", "driver_status", "err",       "faults",   "keeps",
-    "key_frame", "kind",    "mac",           "mac_found", "media",    "name",
-    "pairing",   "preview", "private",       "role",      "settings", "settings_partial",
-    "showing",   "state",   "system",        "tuned",     "tv",       "volume",
-    "wake",      "warnings"};
+    "address",          "alias",   "answers",       "applying",  "can",    "decodes",
+    "device",           "display", "driver_status", "err",       "faults", "keeps",
+    "key_frame",        "kind",    "mac",           "mac_found", "media",  "name",
+    "pairing",          "preview", "private",       "release",   "role",   "settings",
+    "settings_partial", "showing", "state",         "system",    "tuned",  "tv",
+    "volume",           "wake",    "warnings"};
 
 enum pairing { PAIRING_PRODUCER, PAIRING_VERSION, PAIRING_COUNT };
 static const char *const pairing_names[] = {"producer", "version"};
@@ -348,6 +349,7 @@ static void read_traits(const struct yk_decoder *decoder, const size_t members[A
                          volume <= 100;
     traits->volume = traits->has_volume ? (uint8_t)volume : 0;
     yk_traits_set_device(traits, word(decoder, members[ANN_DEVICE]));
+    yk_traits_set_release(traits, word(decoder, members[ANN_RELEASE]));
     traits->mac = yk_mac_parse(word(decoder, members[ANN_MAC]));
     traits->mac_found = yk_mac_parse(word(decoder, members[ANN_MAC_FOUND]));
     traits->wake = yk_mac_parse(word(decoder, members[ANN_WAKE]));

@@ -170,6 +170,9 @@ void yk_ann_write(struct yk_json_writer *writer, const struct yk_ann *ann)
         write_null(writer, "pairing");
     }
     write_preview(writer, &ann->traits);
+    if (ann->traits.release[0] != '\0') {
+        write_name(writer, "release", ann->traits.release);
+    }
     write_name(writer, "role", yk_role_name(ann->role));
     write_settings(writer, ann);
     write_name(writer, "state", yk_state_name(ann->state));

@@ -58,19 +58,29 @@ const char *yk_host_address_format(char out[YK_HOST_ADDRESS_TEXT_MAX],
     return out;
 }
 
-void yk_traits_set_device(struct yk_traits *traits, struct yk_slice address)
+static void set_word(char *out, size_t capacity, struct yk_slice word)
 {
-    memset(traits->device, 0, sizeof traits->device);
-    for (size_t i = 0; i < address.size; i++) {
-        uint8_t byte = address.data[i];
+    memset(out, 0, capacity);
+    for (size_t i = 0; i < word.size; i++) {
+        uint8_t byte = word.data[i];
 
         if (byte <= ' ' || byte > '~' || byte == '"' || byte == '\\') {
             return;
         }
     }
-    if (address.size > 0 && address.size <= YK_DEVICE_MAX) {
-        memcpy(traits->device, address.data, address.size);
+    if (word.size > 0 && word.size < capacity) {
+        memcpy(out, word.data, word.size);
     }
+}
+
+void yk_traits_set_device(struct yk_traits *traits, struct yk_slice address)
+{
+    set_word(traits->device, sizeof traits->device, address);
+}
+
+void yk_traits_set_release(struct yk_traits *traits, struct yk_slice release)
+{
+    set_word(traits->release, sizeof traits->release, release);
 }
 
 const char *yk_device_text(const struct yk_traits *traits)
@@ -93,6 +103,7 @@ bool yk_traits_equal(const struct yk_traits *a, const struct yk_traits *b)
            yk_id_equal(&a->keeps, &b->keeps) && yk_mac_equal(a->mac, b->mac) &&
            yk_mac_equal(a->mac_found, b->mac_found) && yk_mac_equal(a->wake, b->wake) &&
            yk_tv_equal(&a->tv, &b->tv) && yk_tuned_equal(&a->tuned, &b->tuned) &&
+           yk_slice_equal(yk_slice_of(a->release), yk_slice_of(b->release)) &&
            yk_slice_equal(yk_slice_of(a->device), yk_slice_of(b->device));
 }
 

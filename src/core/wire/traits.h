@@ -8,6 +8,7 @@
 #include "core/wire/tv.h"
 
 #define YK_DEVICE_MAX 47 /* bytes of a device's address; a longer one is not announced */
+constexpr size_t YK_RELEASE_MAX = 15; /* likewise */
 
 /* Kinds of media that a screen can decode. */
 enum yk_format {
@@ -50,9 +51,10 @@ struct yk_traits {
     struct yk_id system;  /* the switcher of which the node is an input or output */
     /* host or host:port of the appliance that the node drives; "": none */
     char device[YK_DEVICE_MAX + 1];
-    struct yk_mac mac;       /* of the node's own appliance */
-    struct yk_mac mac_found; /* of another device that answers at its address */
-    struct yk_mac wake;      /* of its host, which a desk may wake (Wake-on-LAN) */
+    char release[YK_RELEASE_MAX + 1]; /* of the node's agent; "": not stated */
+    struct yk_mac mac;                /* of the node's own appliance */
+    struct yk_mac mac_found;          /* of another device that answers at its address */
+    struct yk_mac wake;               /* of its host, which a desk may wake (Wake-on-LAN) */
     struct yk_tv tv;
     struct yk_tuned tuned;
 };
@@ -74,6 +76,8 @@ const char *yk_host_address_format(char out[YK_HOST_ADDRESS_TEXT_MAX],
 /* Sets `device`. It stays empty if the address is too long or has other characters than printable
  * ASCII without space, quote and backslash. */
 void yk_traits_set_device(struct yk_traits *traits, struct yk_slice address);
+/* The same for `release`. */
+void yk_traits_set_release(struct yk_traits *traits, struct yk_slice release);
 /* True for a node that stands for a device, which keeps working without the node's agent. */
 bool yk_is_appliance(const struct yk_traits *traits);
 /* The address of that device, or the name of its switcher; "" for other nodes. */

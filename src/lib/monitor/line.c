@@ -188,6 +188,7 @@ static void traits(struct yk_json_writer *line, const struct yk_peer *peer)
 {
     struct yk_settings settings = yk_peer_settings(peer);
 
+    yk_line_name(line, "release", peer->traits.release);
     yk_line_name(line, "device", peer->traits.device);
     if (peer->traits.decodes != 0) {
         yk_json_key(line, "decodes");

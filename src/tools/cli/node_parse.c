@@ -85,9 +85,9 @@ static bool index_object(struct yk_decoder *decoder, const json_t *object)
 /* Both have the same form as in an announcement, but `address` in the status is the sender's. */
 static void parse_traits_and_settings(struct yk_ann *ann, const json_t *object)
 {
-    static const char *const names[] = {"can",    "decodes",   "device",  "display", "keeps",
-                                        "mac",    "mac_found", "preview", "private", "showing",
-                                        "system", "tuned",     "tv"};
+    static const char *const names[] = {"can",     "decodes",   "device",  "display", "keeps",
+                                        "mac",     "mac_found", "preview", "private", "release",
+                                        "showing", "system",    "tuned",   "tv"};
     json_t *traits = json_object();
     struct yk_decoder decoder;
 

@@ -16,7 +16,7 @@
 #define MEDIA_COLUMNS 32 /* media can be as long as a frame: only the beginning is shown */
 #define CELL_MAX YK_ESCAPED_MAX(YK_NAME_BYTES_MAX)
 
-enum column { ID, ROLE, KIND, STATE, SHOWS, AGE, ADDRESS, DEVICE, NAME, COLUMN_COUNT };
+enum column { ID, ROLE, KIND, STATE, SHOWS, AGE, ADDRESS, DEVICE, RELEASE, NAME, COLUMN_COUNT };
 
 static const char *const titles[COLUMN_COUNT] = {
     [ID] = "ID",
@@ -28,6 +28,7 @@ static const char *const titles[COLUMN_COUNT] = {
     [NAME] = "NAME",
     [ADDRESS] = "ADDRESS",
     [DEVICE] = "DEVICE",
+    [RELEASE] = "RELEASE",
 };
 
 /* One line of the table; its texts are escaped. */
@@ -80,6 +81,8 @@ static void fill(struct row *row, const struct yk_roster *roster, const struct y
     set_cell(row, ADDRESS, yk_slice_of(address));
     set_cell(row, DEVICE,
              yk_slice_of(yk_is_appliance(&peer->traits) ? yk_device_text(&peer->traits) : "-"));
+    set_cell(row, RELEASE,
+             yk_slice_of(peer->traits.release[0] != '\0' ? peer->traits.release : "-"));
     set_cell(row, NAME, text.name);
 }
 
@@ -134,7 +137,7 @@ static void print_reasons(FILE *out, const struct yk_roster *roster, const struc
             yk_print(out, "    %s", reason);
         }
     }
-    if (peer->key[0] != '\0' &&
+    if (peer->presence == YK_PRESENCE_LIVE && peer->key[0] != '\0' &&
         strcmp(peer->key, roster->context->access.auth.next.fingerprint) == 0) {
         yk_print(out, "    signs with the second key, %s (psk_file_next)", peer->key);
     }
@@ -199,7 +202,7 @@ static void print_summary(FILE *out, const struct yk_roster *roster)
 static void roster(FILE *out, const struct yk_roster *roster)
 {
     size_t widths[COLUMN_COUNT] = {0};
-    bool has_devices = false;
+    bool has_devices = false, releases_differ = false;
     struct row row;
 
     if (roster->count > 0) {
@@ -211,6 +214,11 @@ static void roster(FILE *out, const struct yk_roster *roster)
             fill(&row, roster, roster->peers[i]);
             widen(widths, &row);
             has_devices = has_devices || yk_is_appliance(&roster->peers[i]->traits);
+            releases_differ |=
+                strcmp(roster->peers[i]->traits.release, roster->peers[0]->traits.release) != 0;
+        }
+        if (!releases_differ) {
+            widths[RELEASE] = 0;
         }
         if (!has_devices) {
             widths[DEVICE] = 0;

@@ -12,8 +12,9 @@
 #include "lib/suite.h"
 #include "unit/cli_rig.h"
 
-#define NO_TRAITS                                                                   \
-    "\"device\":null,\"decodes\":null,\"can\":[],\"settings\":{},\"display\":null," \
+#define NO_TRAITS                                                                               \
+    "\"release\":null,\"device\":null,\"decodes\":null,\"can\":[],\"settings\":{},\"display\":" \
+    "null,"                                                                                     \
     "\"showing\":null,\"off\":null,"
 
 static struct cli_rig rig;

@@ -162,7 +162,7 @@ START_TEST(nodes_are_as_yoke_list_prints_them)
         "id",      "role",     "kind",          "name",           "state",  "err",
         "pairing", "media",    "driver_status", "faults",         "live",   "age_ms",
         "address", "also_at",  "key",           "clock_ahead_ms", "device", "decodes",
-        "can",     "settings", "display",       "showing",        "off"};
+        "can",     "settings", "display",       "showing",        "off",    "release"};
     json_t *object = hear_producer_with("{\"port\":5}");
     json_t *self = json_object_get(object, "self");
     json_t *peer = json_array_get(json_object_get(object, "nodes"), 0);

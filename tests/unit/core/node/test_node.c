@@ -616,6 +616,104 @@ START_TEST(five_requested_announcements_need_a_regular_interval_or_a_commit)
 }
 END_TEST
 
+static void ask_with_token(const char *token)
+{
+    char detail[128];
+
+    snprintf(detail, sizeof detail, "{\"node\":\"%s\",\"token\":%s}", rig.options.id.text, token);
+    ask_to_announce(detail);
+}
+
+static void ask_with_tokens(unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        char token[16];
+
+        snprintf(token, sizeof token, "\"t%07u\"", i % 1000);
+        ask_with_token(token);
+    }
+    rig_pass(&rig, 250 * YK_MS);
+}
+
+START_TEST(one_announcement_returns_each_valid_token_once)
+{
+    static const char *const tokens[] = {"\"5b1e77c0\"", "\"5b1e77c\"",  "\"5b1e77c09\"",
+                                         "12345678",     "\"5b1e77c+\"", "\"5b1e77c0\"",
+                                         "\"9a3df264\""};
+
+    rig_start_paired(&rig);
+    for (size_t i = 0; i < sizeof tokens / sizeof *tokens; i++) {
+        ask_with_token(tokens[i]);
+    }
+    ask_to_announce("{\"node\":\"dec-2\",\"token\":\"00000000\"}");
+    rig_pass(&rig, 250 * YK_MS);
+    ck_assert_str_eq(rig.answers, "5b1e77c09a3df264");
+    rig_pass(&rig, 2500 * YK_MS);
+    ck_assert(rig.last.has_answers);
+    ck_assert_str_eq(rig.answers, "");
+}
+END_TEST
+
+START_TEST(a_node_at_its_limit_returns_the_token_in_its_regular_announcement)
+{
+    rig_start_paired(&rig);
+    flood_with_requests(130);
+    rig_forget(&rig);
+    ask_with_tokens(1);
+    rig_expect(&rig, "");
+    while (rig_count(&rig, "ann ") == 0) {
+        rig_pass(&rig, 100 * YK_MS);
+    }
+    ck_assert_str_eq(rig.answers, "t0000000");
+}
+END_TEST
+
+/* For every size of the media: the release goes first, no token costs another trait, and a list
+ * that lacks a token says so. */
+static void fill_frames(unsigned asked)
+{
+    const struct yk_traits traits = {.release = "1.2.3", .device = "10.0.0.9"};
+    unsigned with_release = 0, cut = 0, silent = 0;
+    char media[YK_FRAME_MAX];
+    size_t over;
+
+    for (int size = 600;; size++) {
+        rig_init(&rig, YK_ROLE_PRODUCER);
+        snprintf(media, sizeof media, "{\"a\":\"%0*d\"}", size, 0);
+        rig.options.media = yk_slice_of(media);
+        if (!yk_node_fits(&rig.options, &over)) {
+            break;
+        }
+        rig_start(&rig);
+        rig_report(&rig, YK_REPORT_ACTIVE, "streaming");
+        rig_traits(&rig, &traits, YK_NO_FAULTS);
+        rig_pass(&rig, 250 * YK_MS);
+
+        const struct yk_ann before = rig.last;
+
+        with_release += before.traits.release[0] != '\0';
+        ck_assert(before.traits.release[0] == '\0' || (before.has_evidence && before.has_answers));
+        ask_with_tokens(asked);
+        ck_assert_str_eq(rig.last.traits.device, before.traits.device);
+        if (!rig.last.has_answers) {
+            silent++;
+        } else if (strlen(rig.answers) != asked * YK_TOKEN_SIZE) {
+            cut++;
+            ck_assert_str_eq(rig.answers + strlen(rig.answers) / YK_TOKEN_SIZE * YK_TOKEN_SIZE,
+                             "+");
+        }
+        rig_fini(&rig);
+    }
+    ck_assert(with_release > 0 && cut > 0 && silent > 0);
+}
+
+START_TEST(a_full_frame_omits_the_release_and_then_tokens)
+{
+    fill_frames(3);
+    fill_frames(200);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -651,6 +749,9 @@ int main(void)
         producer_reports_its_drivers_health_and_retries,
         only_a_request_for_its_id_makes_a_node_announce_early,
         five_requested_announcements_need_a_regular_interval_or_a_commit,
+        one_announcement_returns_each_valid_token_once,
+        a_node_at_its_limit_returns_the_token_in_its_regular_announcement,
+        a_full_frame_omits_the_release_and_then_tokens,
         NULL,
     };
 
