@@ -1,4 +1,4 @@
-"""What `yoke pair` costs on a host without an agent, and on one with many."""
+"""What `yoke pair` costs on a host without an agent, and on one with many, and how long `yoke why` takes for a site."""
 
 import argparse
 import random
@@ -9,6 +9,7 @@ import case
 from crowd import Crowd
 from figures import BUILD, say
 from lab import Lab, wait_for
+from node_folder import Folder
 from switch import pair_command, ready_pair
 from timing import spawn
 
@@ -66,3 +67,20 @@ def many_agents(args: argparse.Namespace) -> None:
         of_one=many_ms / few_ms,
         wanted=3,
     )
+
+
+def site_check(args: argparse.Namespace) -> None:
+    """`yoke why` without a node, beside an agent and on a host without one. All screens are in one folder."""
+    for count in (100,) if args.quick else (100, 1000):
+        with Lab() as lab:
+            rack, laptop = Folder(lab.host("rack")), lab.host("laptop")
+            desk = case.encoder(lab, "sky")
+            screens = [f"tv-{number}" for number in range(count - 1)]
+            for screen in screens:
+                rack.add_screen(screen, "sky", log_level="error")
+            rack.start()
+            rack.wait_active(*screens)
+            time.sleep(3)  # until the tool relies on the agent
+            command = [BUILD / "yoke", "why", "--config", desk.config_file]
+            here, there = (statistics.median(spawn(host, 3, ("exit", command))[0].ms) for host in (desk.host, laptop))
+        say("site-check", nodes=count, s=here / 1000, no_agent_s=there / 1000, wanted_s=10)

@@ -1,8 +1,10 @@
-"""The step "hears" of yoke why, and the check of a key rotation's first round. tests/unit/diagnosis/test_ping.c has
-the rare orders of events."""
+"""The step "hears" of yoke why, the check of the whole site, and that of a key rotation's first round.
+tests/unit/diagnosis/test_ping.c has the rare orders of events."""
 
+import bisect
 import json
 import signal
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import agent
@@ -148,11 +150,141 @@ def test_no_healthy_node_fails_at_ten_percent_loss_and_no_rule_is_broken(lab):
     equal({line["rule"] for line in lines} - {"cadence-slow"}, set(), "broken rules")  # as on a busy machine
 
 
+def test_twenty_people_ask_at_once(lab):
+    enc, dec, laptop = case.encoder(lab), case.decoder(lab), lab.host("laptop")
+    case.wait_both(enc, dec)
+    case.pair(dec, "dec", "enc")
+    runs = [enc.yoke, lambda *words: from_host(laptop, *words)] * 10
+    with ThreadPoolExecutor(len(runs)) as pool:
+        steps = list(pool.map(lambda run: hears(run, "dec")[0], runs))
+    equal([step["verdict"] for step in steps], ["ok"] * len(runs), steps)
+
+
+def test_a_deaf_node_that_others_keep_changing_and_asking_is_broken(lab):
+    enc, dec, laptop = case.encoder(lab), case.decoder(lab), lab.host("laptop")
+    case.wait_both(enc, dec)
+    dec.host.ignore(laptop.address)
+    done = threading.Event()
+
+    def keep_busy():
+        while not done.wait(0.2):
+            exits(enc.yoke("pair", "dec", "enc"), 0, "pair")
+            exits(enc.yoke("unpair", "dec"), 0, "unpair")
+
+    def keep_asking():
+        while not done.is_set():
+            true(hears(enc.yoke, "dec")[0]["verdict"] != "broken", "from a host that it hears")
+
+    with ThreadPoolExecutor() as pool:
+        others = [pool.submit(keep_busy), pool.submit(keep_asking)]
+        try:
+            steps = [hears(lambda *words: from_host(laptop, *words), "dec")[0] for _ in range(2)]
+        finally:
+            done.set()
+    for other in others:
+        other.result()
+    equal([step["verdict"] for step in steps], ["broken"] * 2, steps)
+
+
+def test_a_node_without_room_for_the_token_is_unchecked(lab):
+    def fill(size):
+        enc.config["media"] = {"of": "x" * size}
+        enc.write_config()
+        return case.run_agent(enc, "--check").exit != 0
+
+    enc, laptop = case.encoder(lab, start=False).commission(), lab.host("laptop")
+    fill(bisect.bisect(range(1200), False, key=fill) - 1)  # the largest that it accepts
+    enc.start()
+    step = steps_of(exits(from_host(laptop, "why", "enc", "--json"), 0, "why"))[0]["hears"]
+    true(step["verdict"] == "unchecked" and "announcement" in step["text"], step)
+
+
+def findings(result):
+    return [(line["link"], line["consumer"], line["verdict"]) for line in result.json()]
+
+
+def test_a_healthy_site_gets_one_line(lab):
+    rack, laptop = Folder(lab.host("rack")), lab.host("laptop")
+    screens = [f"tv-{number}" for number in range(200)]  # more than are asked at once
+    rack.add_source("sky")
+    rack.add_screen("spare")
+    for screen in screens:
+        rack.add_screen(screen, "sky", log_level="error")
+    rack.start()
+    rack.wait_active(*screens)
+    for run in (rack.yoke, lambda *words: from_host(laptop, *words)):
+        said = wait_for("the site passes", lambda run=run: (done := run("why")).exit == 0 and done.out)
+        true(said.startswith("ok ") and said.count("\n") == 1 and "202 yes, 0 no, 0 unchecked" in said, said)
+
+
+def test_the_site_check_names_what_needs_attention(lab):
+    observer, enc, dec = case.observe(lab), case.encoder(lab), case.decoder(lab)
+    cam = case.encoder(lab, "cam", media={"of": "cam"})
+    deaf, crowd = case.decoder(lab, "deaf"), Crowd(lab.host("other"))
+    crowd.add("other", "producer", "Another make", warnings=["audio-input-failed"])
+    for node in ("cam", "dec", "deaf", "other"):
+        enc.wait_hears(node)
+    case.pair(enc, "dec", "cam")
+
+    def expect(status, *wanted, options=()):
+        def check():
+            return enc.yoke("why", "--json", *options)
+
+        wait_for(
+            str(wanted), lambda: (done := check()).exit == status and findings(done) == list(wanted), explain=check
+        )
+
+    warning, unchecked = ("warning", "other", "unchecked"), ("hears", "other", "unchecked")
+    expect(0, warning, ("site", None, "ok"), options=["--no-send"])
+    equal(requests(observer), [], "the requests of --no-send")
+    expect(69, warning, unchecked, ("site", None, "unchecked"))
+    deaf.host.ignore(enc.host.address)
+    expect(1, warning, ("hears", "deaf", "broken"), unchecked, ("site", None, "broken"))
+    deaf.host.ignore(None)
+    cam.stop()
+    expect(1, ("fault", "cam", "broken"), warning, unchecked, ("site", None, "broken"))
+    said = exits(dec.yoke("why"), 1, "why").out
+    true("cam: Offline; affects 1 screen: dec" in said and "next: yoke why cam --config" in said, said)
+
+
+def test_a_site_does_not_pass_without_nodes_or_with_a_mistyped_key(lab):
+    agent.key_file(lab.agent_dir)
+    case.refused(from_host(lab.host("laptop"), "why"), 69, "no nodes found")
+    enc = case.encoder(lab)
+    case.decoder(lab, "typo", more={"psk_file": str(agent.key_file(lab.agent_dir, b"a typing error\n", "typo.psk"))})
+    done = wait_for("it is named", lambda: "typo" in (done := enc.yoke("why")).err and done)
+    true("with another key: 1" in exits(done, 69, "why").out, done)
+
+
+def test_the_list_shows_releases_if_they_differ(lab):
+    enc, dec, laptop = case.encoder(lab), case.decoder(lab), lab.host("laptop")
+    case.wait_both(enc, dec)
+    release = exits(agent.yoke(laptop, "version", "--json"), 0, "version").json()[0]["yoke"]
+    runs = (enc.yoke, lambda *words: from_host(laptop, *words))
+
+    def expect(**wanted):
+        for run in runs:
+            wait_for(
+                str(wanted),
+                lambda run=run: {node["id"]: node["release"] for node in run("list", "--json").json()} == wanted,
+            )
+
+    expect(enc=release, dec=release)
+    true("RELEASE" not in exits(enc.yoke("list"), 0, "list").out, "a column of equal releases")
+    crowd = Crowd(lab.host("other"))
+    crowd.add("old", "consumer", "Old")
+    crowd.add("odd", "consumer", "Odd", release="1.0\x1b[31m")
+    crowd.add("new", "consumer", "New", release="9.0.0~rc1")
+    expect(enc=release, dec=release, old=None, odd=None, new="9.0.0~rc1")
+    rows = {row[0]: row[-2] for row in map(str.split, exits(enc.yoke("list"), 0, "list").out.splitlines())}
+    equal([rows[name] for name in ("ID", "enc", "old", "new")], ["RELEASE", release, "-", "9.0.0~rc1"], rows)
+
+
 def test_the_next_key_names_the_hosts_that_missed_the_first_round(lab):
     both = {"psk_file_next": str(agent.key_file(lab.agent_dir, b"the next key\n", "next.psk"))}
     enc, late, deaf = case.encoder(lab, more=both), case.decoder(lab, "late"), case.decoder(lab, "deaf", more=both)
     stopped, rack = case.decoder(lab, "stopped", more=both), Folder(lab.host("rack"))
-    screens = [f"tv-{number}" for number in range(70)]  # more than are asked at once
+    screens = [f"tv-{number}" for number in range(70)]
     for screen in screens:
         rack.add_screen(screen, log_level="error", **both)
     rack.start()
@@ -198,3 +330,6 @@ def test_the_next_key_passes_only_between_the_first_two_rounds(lab):
     enc.process.signal(signal.SIGHUP)
     enc.process.wait_log("configuration reloaded")
     case.refused(enc.yoke("why", "--next-key"), 78, "dec signs with", "round 2 has begun")
+    true("signs with the second key" in exits(enc.yoke("list"), 0, "list").out, "a node that is not done")
+    dec.stop()
+    wait_for("no mark on an offline node", lambda: "second key" not in exits(enc.yoke("list"), 0, "list").out)

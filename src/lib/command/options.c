@@ -207,7 +207,7 @@ static bool check_whole(const struct yk_options *options, const struct yk_verb *
                         struct yk_refusal *why)
 {
     const struct yk_option *open = options->open;
-    size_t needed = verb->needs_none || options->next_key ? 0 : words_of(verb);
+    size_t needed = verb->needs_none ? 0 : words_of(verb);
     size_t missing = needed > options->word_count ? needed - options->word_count : 0;
 
     if (open != NULL && open->value_name[0] != '[') {

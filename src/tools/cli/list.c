@@ -10,8 +10,6 @@
 #include "command/access.h"
 #include "command/print.h"
 #include "command/verbs.h"
-#include "diagnosis/label.h"
-#include "diagnosis/trouble.h"
 
 static int by_id(const void *a, const void *b)
 {
@@ -72,45 +70,6 @@ static bool print_roster(struct yk_context *context, const struct yk_local *loca
     return true;
 }
 
-/* Prints the problems that this tool sees itself, for a host without an agent. Those of a single
- * node are in the list already. */
-static void print_findings(struct yk_context *context)
-{
-    struct yk_findings findings;
-
-    yk_context_diagnose(context, &findings);
-    for (size_t i = 0; i < findings.count; i++) {
-        if (findings.list[i].cause != YK_CAUSE_OPEN && findings.list[i].node.size == 0 &&
-            !yk_cause_explains_silence(findings.list[i].cause)) {
-            yk_print_error("%s", findings.list[i].text);
-        }
-    }
-}
-
-/* A known node has the cause in its row. Explains one, because a whole site may be next door. */
-static void print_unknown_senders(const struct yk_site *site)
-{
-    char text[YK_REFUSED_TEXT_MAX], others[YK_REFUSAL_MAX] = "";
-    const struct yk_refused *first = NULL, *refused = NULL;
-
-    while (site->peers.table.count > 0 &&
-           (refused = yk_site_next_refused(site, YK_REFUSED_KEY, refused, yk_now())) != NULL) {
-        if (yk_peers_find(&site->peers, &refused->origin) != NULL ||
-            yk_origin_parse(refused->origin.text).program != NULL) {
-            continue;
-        }
-        if (first == NULL) {
-            first = refused;
-            yk_print_error("%s", yk_refused_text(text, site, refused));
-        } else {
-            yk_append(others, sizeof others, ", ", "%s", refused->origin.text);
-        }
-    }
-    if (others[0] != '\0') {
-        yk_print_error("also dropped: control messages from %s", others);
-    }
-}
-
 static const char *stream_fault(const struct yk_path_facts *facts)
 {
     return facts->arrival == YK_ARRIVAL_NONE    ? "the stream is not being received"
@@ -165,13 +124,9 @@ static bool list(struct yk_context *context, const struct yk_options *options,
         yk_local_print_versions(local, stdout);
         fflush(stdout);
     }
-    yk_local_print_findings(local, context);
-    print_unknown_senders(&context->observer->site);
+    yk_local_print_beyond_nodes(local, context);
     if (!options->json) {
         print_missing_stream(context, options, local);
-    }
-    if (local->agents == 0) {
-        print_findings(context);
     }
     return true;
 }
@@ -204,7 +159,8 @@ const struct yk_verb yk_verb_list = {
              "an agent knows offline nodes. If no nodes are found, the list is empty and a\n"
              "hint is printed to standard error.\n"
              "\n"
-             "ADDRESS is the agent's host, and DEVICE the appliance that it controls. The list\n"
+             "ADDRESS is the agent's host, and DEVICE the appliance that it controls. RELEASE\n"
+             "is shown if the nodes differ in it; agents up to 0.10.0 state none. The list\n"
              "ends with one line per problem: the node to check and the screens that it\n"
              "affects. A TV that was switched off is marked, but not counted as a problem.\n"
              "An offline screen has a line for a switch that it will get when it returns.\n",

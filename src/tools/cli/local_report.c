@@ -3,6 +3,8 @@
 
 #include "cli/local.h"
 #include "command/print.h"
+#include "diagnosis/label.h"
+#include "diagnosis/trouble.h"
 
 static const struct yk_local_agent *find_node(const struct yk_local *local, const struct yk_id *id)
 {
@@ -138,6 +140,54 @@ void yk_local_print_findings(const struct yk_local *local, const struct yk_conte
         yk_print_error("similar problems on this host: %u more; run \"yoke why ID\" for one node",
                        local->findings_left_out);
     }
+}
+
+/* For a host without an agent. The problems of a single node are in its verdict. */
+static void print_findings(struct yk_context *context)
+{
+    struct yk_findings findings;
+
+    yk_context_diagnose(context, &findings);
+    for (size_t i = 0; i < findings.count; i++) {
+        if (findings.list[i].cause != YK_CAUSE_OPEN && findings.list[i].node.size == 0 &&
+            !yk_cause_explains_silence(findings.list[i].cause)) {
+            yk_print_error("%s", findings.list[i].text);
+        }
+    }
+}
+
+/* A known node has the cause in its verdict. Explains one, because a whole site may be next door. */
+static size_t print_unknown_senders(const struct yk_site *site)
+{
+    char text[YK_REFUSED_TEXT_MAX], others[YK_REFUSAL_MAX] = "";
+    const struct yk_refused *refused = NULL;
+    size_t count = 0;
+
+    while (site->peers.table.count > 0 &&
+           (refused = yk_site_next_refused(site, YK_REFUSED_KEY, refused, yk_now())) != NULL) {
+        if (yk_peers_find(&site->peers, &refused->origin) != NULL ||
+            yk_origin_parse(refused->origin.text).program != NULL) {
+            continue;
+        }
+        if (count++ == 0) {
+            yk_print_error("%s", yk_refused_text(text, site, refused));
+        } else {
+            yk_append(others, sizeof others, ", ", "%s", refused->origin.text);
+        }
+    }
+    if (others[0] != '\0') {
+        yk_print_error("also dropped: control messages from %s", others);
+    }
+    return count;
+}
+
+size_t yk_local_print_beyond_nodes(const struct yk_local *local, struct yk_context *context)
+{
+    yk_local_print_findings(local, context);
+    if (local->agents == 0) {
+        print_findings(context);
+    }
+    return print_unknown_senders(&context->observer->site);
 }
 
 void yk_local_findings_of(const struct yk_local *local, const struct yk_id *agent,

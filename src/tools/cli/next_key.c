@@ -3,36 +3,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/natural.h"
 #include "cli/ping_loop.h"
 #include "cli/writer.h"
 #include "command/print.h"
 #include "diagnosis/location.h"
 
-static int by_id(const void *a, const void *b)
+static bool has_next_key(const struct yk_context *context, struct yk_refusal *why)
 {
-    const struct yk_ping *left = a, *right = b;
-
-    return yk_natural_compare(left->node.text, right->node.text);
-}
-
-/* Without an agent, it listens for several announcements of each node, in case some are lost. */
-static bool find_nodes(struct yk_context *context, struct yk_local *local, struct yk_refusal *why)
-{
-    if (!context->access.auth.next.set) {
-        return yk_refuse(why, YK_EXIT_CONFIG,
-                         "--next-key: this command has no next key; run it as root on a host that "
-                         "has \"psk_file_next\" (see docs/operate/key-rotation.md)");
-    }
-    yk_progress("asking all nodes; this takes up to 30 s, and longer if many do not answer");
-    yk_local_learn(local, context);
-    if (!yk_context_join(context, why)) {
-        return false;
-    }
-    if (!context->is_complete) {
-        yk_context_listen_until(context, context->joined + YK_PEER_TIMEOUT);
-    }
-    return true;
+    return context->access.auth.next.set ||
+           yk_refuse(why, YK_EXIT_CONFIG,
+                     "--next-key: this command has no next key; run it as root on a host that "
+                     "has \"psk_file_next\" (see docs/operate/key-rotation.md)");
 }
 
 /* Round 2 swaps the files, after which this host's next key may be the old one. */
@@ -127,28 +108,20 @@ static int report(const struct yk_context *context, const struct yk_ping *pings,
 int yk_next_key_check(struct yk_transmitter *transmitter, struct yk_local *local, bool json)
 {
     struct yk_context *context = transmitter->context;
-    const struct yk_peers *peers = &context->observer->site.peers;
-    const struct yk_peer *peer = NULL;
-    struct yk_ping *pings;
+    struct yk_ping *pings = nullptr;
     struct yk_refusal why;
-    size_t count = 0;
+    size_t count;
     int status;
 
-    if (!find_nodes(context, local, &why) || !check_round(context, &why) ||
-        (pings = yk_new((2 * peers->table.count + 1) * sizeof *pings, &why)) == NULL) {
+    if (!has_next_key(context, &why) ||
+        (pings = yk_pings_for_site(context, local, &count, &why)) == nullptr ||
+        !check_round(context, &why)) {
         yk_print_error("%s", why.text);
-        return (int)why.exit;
+        status = (int)why.exit;
+    } else {
+        ask_all(transmitter, pings, count);
+        status = report(context, pings, count, json);
     }
-    while ((peer = yk_peers_next(peers, peer)) != NULL) {
-        pings[count++].node = peer->entry.id;
-    }
-    if (count == 0) {
-        yk_print_error("no nodes found");
-        yk_context_explain_silence(context);
-    }
-    qsort(pings, count, sizeof *pings, by_id);
-    ask_all(transmitter, pings, count);
-    status = report(context, pings, count, json);
     free(pings);
     return status;
 }

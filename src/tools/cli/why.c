@@ -10,6 +10,7 @@
 #include "cli/names.h"
 #include "cli/next_key.h"
 #include "cli/ping_loop.h"
+#include "cli/site_check.h"
 #include "cli/writer.h"
 #include "command/access.h"
 #include "command/print.h"
@@ -88,7 +89,12 @@ static bool is_ping_due(const struct run *run)
 static void ping_node(struct run *run)
 {
     struct yk_ping ping = {.node = run->facts.consumer};
+    const struct yk_id *source =
+        &yk_peers_find(&run->facts.site->peers, &ping.node)->pairing.producer;
 
+    if (source->size > 0 && !received_both(run)) { /* saves the wait for its next announcement */
+        yk_transmitter_send_request(&run->transmitter, source, nullptr);
+    }
     yk_ping_loop(&run->transmitter, &ping, 1);
     run->ping = yk_ping_check(&ping, run->facts.key);
     run->facts.ping = &run->ping;
@@ -297,7 +303,7 @@ static int run_why(const struct yk_options *options)
         yk_print_error("out of memory");
         return YK_EXIT_INTERNAL;
     }
-    if ((!options->next_key && !yk_names_check(options->words[0], &why)) ||
+    if ((options->word_count > 0 && !yk_names_check(options->words[0], &why)) ||
         (run->context = yk_context_open(options, &why)) == NULL) {
         yk_print_error("%s", why.text);
         free(run);
@@ -316,6 +322,8 @@ static int run_why(const struct yk_options *options)
         status = (int)why.exit;
     } else if (options->next_key) {
         status = yk_next_key_check(&run->transmitter, &run->local, options->json);
+    } else if (options->word_count == 0) {
+        status = yk_site_check(&run->transmitter, &run->local, options);
     } else {
         status = walk(run, options, &why);
     }
@@ -326,10 +334,11 @@ static int run_why(const struct yk_options *options)
 
 const struct yk_verb yk_verb_why = {
     .name = "why",
-    .words = "SCREEN",
+    .words = "[SCREEN]",
+    .needs_none = true,
     .word_values = {YK_VALUE_CONSUMER},
     .takes = YK_TAKES_SITE | YK_TAKES_JSON | YK_TAKES_WHY,
-    .summary = "diagnose a screen that has no picture",
+    .summary = "diagnose a screen that has no picture, or the whole site",
     .about = "Checks each step from the pairing to the picture: the screen's connection, key\n"
              "and clock; the saved pairing; the source's state, kind and media; the driver;\n"
              "and stream reception. Stops at the first failed check and suggests what to run\n"
@@ -345,15 +354,20 @@ const struct yk_verb yk_verb_why = {
              "for up to 2.6 s.\n"
              "\n"
              "It also transmits: the step \"hears\" asks the node to announce itself, to prove\n"
-             "that the node hears this host. That changes nothing. It takes 1 s, up to 6 s if\n"
-             "frames are lost, and up to 11 s if the node never answers.\n"
+             "that the node hears this host. That changes nothing. It takes a moment, or\n"
+             "about 5 s if the node never answers.\n"
              "\n"
-             "--next-key does only that step, for all nodes, and signs with psk_file_next. It\n"
-             "verifies round 1 of a key rotation; see docs/operate/key-rotation.md.\n",
+             "Without SCREEN, it checks the whole site: which nodes are faulty, and which do\n"
+             "not hear this host. It prints only what needs attention, and a summary. Only a\n"
+             "host with an agent knows offline nodes.\n"
+             "\n"
+             "--next-key does only the step \"hears\", for all nodes, and signs with\n"
+             "psk_file_next. It verifies round 1 of a key rotation; see\n"
+             "docs/operate/key-rotation.md.\n",
     .exit_statuses = "  0   no check failed\n"
                      "  1   a check failed\n"
                      "  64  invalid command line, or no node or several have this name\n"
-                     "  69  no nodes were found, or --next-key could not check all\n"
+                     "  69  no nodes were found, or without SCREEN, some could not be checked\n"
                      "  70  internal error, or cannot write to standard output\n"
                      "  77  a configuration or key file has unsafe permissions or ownership\n"
                      "  78  configuration, key or network error\n",
