@@ -48,7 +48,7 @@ enum yk_fault_class {
     YK_IS_DARK_INPUT = 1 << 8,    /* an HDMI input without a picture can cause it */
     YK_IS_UNMENTIONED = 1 << 9,   /* the node's own text may be about something else */
     YK_IS_STARTING = 1 << 10,     /* normal briefly after a start, a switch or a source's return */
-    YK_IS_OF_DISK = 1 << 11,      /* the nodes of one host share it */
+    YK_IS_OF_HOST = 1 << 11,      /* the nodes of one host share it */
     YK_IS_OF_DESK = 1 << 12,      /* a warning about a desk's keyboard and mouse */
     YK_IS_OF_TUNER = 1 << 13,     /* a warning that the driver's evidence does not describe */
     YK_IS_SELF_DESCRIBED = 1 << 14, /* a warning whose evidence replaces its detail and remedy */

@@ -13,7 +13,7 @@ static void set_cause(struct yk_alert_finding *finding, const struct yk_device *
 {
     struct yk_suspect suspect = {.fault = YK_FAULT_NONE};
 
-    if (own != NULL && (finding->is_offline || yk_fault_is(verdict->fault, YK_IS_OF_DISK))) {
+    if (own != NULL && (finding->is_offline || yk_fault_is(verdict->fault, YK_IS_OF_HOST))) {
         suspect = yk_device_suspect(
             own, yk_fault_is(verdict->fault, YK_IS_CUT_OFF) ? verdict->fault : YK_FAULT_HOST_DOWN);
     }
@@ -53,7 +53,7 @@ static void note_verdict(struct yk_control *control, struct yk_tracker *tracker,
     /* The node's own verdict is more exact than what its screens conclude. */
     if (yk_id_equal(&verdict->node, &device->entry.id)) {
         finding->is_offline =
-            !yk_device_is_live(control, device) && !yk_fault_is(verdict->fault, YK_IS_OF_DISK);
+            !yk_device_is_live(control, device) && !yk_fault_is(verdict->fault, YK_IS_OF_HOST);
         set_cause(finding, device, verdict);
     } else if (finding->fault == YK_FAULT_NONE) {
         set_cause(finding, NULL, verdict);
