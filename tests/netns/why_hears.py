@@ -156,7 +156,7 @@ def test_twenty_people_ask_at_once(lab):
     case.pair(dec, "dec", "enc")
     runs = [enc.yoke, lambda *words: from_host(laptop, *words)] * 10
     with ThreadPoolExecutor(len(runs)) as pool:
-        steps = list(pool.map(lambda run: hears(run, "dec")[0], runs))
+        steps = list(pool.map(lambda run: steps_of(run("why", "dec", "--json"))[0]["hears"], runs))
     equal([step["verdict"] for step in steps], ["ok"] * len(runs), steps)
 
 
