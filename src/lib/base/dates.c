@@ -1,14 +1,15 @@
 #include "base/dates.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
-#include <time.h>
 
 #include "base/refusal.h"
 #include "base/timestamp.h"
 
 #define THURSDAY 3 /* the weekday of 1970-01-01 */
+#define MEAN_MONTH_DAYS (365.2425 / 12)
 #define DIGITS "0123456789"
 
 const char *yk_weekday_name(int weekday)
@@ -80,12 +81,13 @@ const char *yk_local_text(char out[YK_LOCAL_TEXT_SIZE], yk_local_time local)
 
 const char *yk_date_text(char out[YK_LOCAL_TEXT_SIZE], int64_t day)
 {
-    /* Not midnight: gmtime_r subtracts leap seconds if the host's time zone counts them. */
-    time_t noon = (day * YK_DAY_MINUTES + YK_DAY_MINUTES / 2) * 60;
-    struct tm date = {0};
+    int64_t month = 1970 * 12 + (int64_t)((double)day / MEAN_MONTH_DAYS) + 1; /* not too early */
 
-    gmtime_r(&noon, &date);
-    strftime(out, YK_LOCAL_TEXT_SIZE, "%F", &date);
+    while (yk_month_start(month) > day) {
+        month--;
+    }
+    snprintf(out, YK_LOCAL_TEXT_SIZE, "%04d-%02d-%02d", (int)(month / 12), (int)(month % 12) + 1,
+             (int)(day - yk_month_start(month)) + 1);
     return out;
 }
 

@@ -5,6 +5,8 @@
 #include <time.h>
 
 #define DAY_S 86400
+#define CYCLE_DAYS 146097       /* of 400 years */
+#define DAYS_BEFORE_1970 719468 /* from 0000-03-01 */
 
 static_assert(sizeof(time_t) >= 8, "dates after 2037 need a 64-bit time_t; compile with "
                                    "-D_FILE_OFFSET_BITS=64 -D_TIME_BITS=64");
@@ -36,13 +38,23 @@ static bool read_number(const char **at, size_t digits, int most, int *number)
     return true;
 }
 
-/* Counts the days since 1970. False if the date does not exist, which timegm shows by moving it. */
+int64_t yk_month_start(int64_t month)
+{
+    /* These years begin in March, so that a leap day is their last. The added cycle keeps the
+     * first months of the year 0 positive. */
+    int64_t year = (month - 2 + 400 * 12) / 12, after_march = (month - 2 + 400 * 12) % 12;
+    int64_t leap_days = year / 4 - year / 100 + year / 400;
+
+    return 365 * year + leap_days + (153 * after_march + 2) / 5 - CYCLE_DAYS - DAYS_BEFORE_1970;
+}
+
+/* Counts the days since 1970. False if the date does not exist. */
 static bool count_days(int year, int month, int day, int64_t *unix_days)
 {
-    struct tm date = {.tm_year = year - 1900, .tm_mon = month - 1, .tm_mday = day};
+    int64_t months = 12 * (int64_t)year + month - 1;
 
-    *unix_days = timegm(&date) / DAY_S;
-    return date.tm_mon == month - 1 && date.tm_mday == day;
+    *unix_days = yk_month_start(months) + day - 1;
+    return month >= 1 && month <= 12 && day >= 1 && *unix_days < yk_month_start(months + 1);
 }
 
 bool yk_date_exists(int year, int month, int day)

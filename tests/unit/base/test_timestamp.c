@@ -99,11 +99,27 @@ START_TEST(dates_are_the_same_in_every_time_zone)
 }
 END_TEST
 
+START_TEST(days_agree_with_the_c_library)
+{
+    for (int64_t day = -365; day < 2932896; day += day < 200000 ? 1 : 97) {
+        char wanted[YK_LOCAL_TEXT_SIZE];
+        struct tm date;
+
+        strftime(wanted, sizeof wanted, "%F", gmtime_r(&(time_t){day * 86400 + 43200}, &date));
+        if (strcmp(YK_DATE_TEXT(day), wanted) != 0 || (day >= 0 && yk_date_parse(wanted) != day)) {
+            ck_abort_msg("%s is written as %s, and read as %lld", wanted, YK_DATE_TEXT(day),
+                         (long long)yk_date_parse(wanted));
+        }
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
-        all_spellings_give_the_same_instant, impossible_and_incomplete_times_are_refused,
-        random_times_agree_with_the_c_library, dates_are_the_same_in_every_time_zone, NULL};
+        all_spellings_give_the_same_instant,   impossible_and_incomplete_times_are_refused,
+        random_times_agree_with_the_c_library, dates_are_the_same_in_every_time_zone,
+        days_agree_with_the_c_library,         NULL};
 
     return suite_main("timestamp", tests);
 }
