@@ -5,6 +5,7 @@ SHAREDIR ?= $(PREFIX)/share/yoke
 UNITDIR ?= $(PREFIX)/lib/systemd/system
 SYSUSERSDIR ?= $(PREFIX)/lib/sysusers.d
 TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
+SYSCTLDIR ?= $(PREFIX)/lib/sysctl.d
 # The agent's unit names this file. A bare name lets /etc/tmpfiles.d override it, but works only in the search path.
 TMPFILES_CONF = $(if $(filter $(addsuffix /tmpfiles.d,/etc /lib /usr/lib /usr/local/lib),$(TMPFILESDIR)),,$(TMPFILESDIR)/)yoke.conf
 
@@ -24,7 +25,7 @@ DROP_INS := $(wildcard systemd/drop-ins/*.conf)
 SWITCH_VERBS := undo preset salvo lock link unlink log account schedule alert adopt previews
 BOX_DROP_INS := $(addsuffix .service.d/yoke-box.conf,yoke-agent@ yoke-screen@ yoke-appliances)
 DOCS := *.md docs/*.md docs/*/*.md docs/pictures/*.png docs/pictures/*.svg
-INSTALL_STEPS = $(if $(DESTDIR),,tools/install-steps '$(BINDIR)' '$(UNITDIR)' '$(SYSUSERSDIR)' '$(TMPFILESDIR)')
+INSTALL_STEPS = $(if $(DESTDIR),,tools/install-steps '$(BINDIR)' '$(UNITDIR)' '$(SYSUSERSDIR)' '$(TMPFILESDIR)' '$(SYSCTLDIR)')
 
 .PHONY: install install-agent install-agent-programs install-box install-control install-relay install-screen install-encoder install-programs install-units install-manuals install-docs install-completions
 
@@ -93,6 +94,7 @@ install-units:
 	done
 	$(Q)install -m 644 systemd/sysusers.conf '$(DESTDIR)$(SYSUSERSDIR)/yoke.conf'
 	$(Q)install -m 644 systemd/tmpfiles.conf '$(DESTDIR)$(TMPFILESDIR)/yoke.conf'
+	$(Q)install -D -m 644 systemd/sysctl.conf '$(DESTDIR)$(SYSCTLDIR)/00-yoke.conf'
 	$(Q)install -m 644 $(DROP_INS) '$(DESTDIR)$(SHAREDIR)/drop-ins'
 
 install-manuals:
@@ -130,6 +132,7 @@ uninstall: ## build: remove what the install targets put in PREFIX; keeps config
 	    $(call installed,$(UNITDIR),$(call file_names,systemd/yoke-*) $(BOX_DROP_INS)) \
 	    $(call installed,$(SYSUSERSDIR),$(subst sysusers,yoke,$(call file_names,systemd/sysusers*))) \
 	    $(call installed,$(TMPFILESDIR),yoke.conf) \
+	    $(call installed,$(SYSCTLDIR),00-yoke.conf) \
 	    $(call installed,$(XORGDIR),20-yoke-vc4.conf) \
 	    $(foreach section,1 5 7 8,$(call installed,$(MANDIR)/man$(section),$(call file_names,docs/man/*.$(section)))) \
 	    $(call installed,$(MANDIR)/man1,$(patsubst %,yoke-%.1,unpair $(SWITCH_VERBS))) \
