@@ -9,6 +9,7 @@
 #include "control/core/boxes/box_errands.h"
 #include "control/core/model/setting_values.h"
 #include "control_disk.h"
+#include "core/wire/times.h"
 
 #define EPOCH_NS (INT64_C(1800000000) * (int64_t)YK_SECOND)
 #define DELAY (2 * YK_MS) /* of a datagram */
@@ -30,6 +31,8 @@ static json_t *hash; /* that control waits for */
 static yk_time job_ends;
 static struct yk_box_job box_job;
 static yk_time box_job_ends = YK_TIME_NEVER;
+static json_t *computed;
+static yk_time computed_at = YK_TIME_NEVER;
 static struct yk_version last_sent[BAR_NODES];
 
 static void send_bytes(struct yk_slice bytes, size_t sender)
@@ -351,6 +354,10 @@ void bar_step(struct yk_control_input input)
             assert(box_job_ends == YK_TIME_NEVER);
             box_job = *effect->box_job;
             box_job_ends = bar.now + bar.box_time;
+        } else if (effect->kind == YK_CONTROL_COMPUTE) {
+            assert(computed_at == YK_TIME_NEVER);
+            computed_at = yk_earlier(bar.now + bar.compute_time, effect->deadline);
+            computed = computed_at < effect->deadline ? bar.compute() : nullptr;
         } else if (effect->kind == YK_CONTROL_STORE) {
             assert(job == NULL);
             job = json_deep_copy(effect->json);
@@ -398,6 +405,16 @@ static void end_hash(void)
     json_decref(done);
 }
 
+static void end_computing(void)
+{
+    json_t *done = computed;
+
+    computed = nullptr;
+    computed_at = YK_TIME_NEVER;
+    bar_step((struct yk_control_input){.kind = YK_CONTROL_COMPUTED, .as.computed = done});
+    json_decref(done);
+}
+
 static int64_t control_wall_ns(void)
 {
     return EPOCH_NS + (int64_t)bar.now + bar.clock_ahead_ns;
@@ -417,6 +434,7 @@ void bar_control(bool on)
         .problem_secret = {(uint8_t)seed, (uint8_t)(seed >> 8)},
         .wall = {control_wall_ns(), bar.now},
         .read_destination = yk_alert_destination_read,
+        .large_site = bar.large_site,
         .is_on_box = bar.is_on_box,
         .alert_after = bar.alert_after,
         .alert_waits_for_screen = bar.waits_for_screen,
@@ -428,8 +446,9 @@ void bar_control(bool on)
     }
     json_decref(job);
     json_decref(hash);
-    job = hash = NULL;
-    box_job_ends = YK_TIME_NEVER;
+    json_decref(computed);
+    job = hash = computed = NULL;
+    box_job_ends = computed_at = YK_TIME_NEVER;
     bar.control = on ? yk_control_new(&options) : NULL;
     if (on && bar.zone != NULL) {
         bar_step((struct yk_control_input){.kind = YK_CONTROL_ZONE, .as.zone = bar.zone});
@@ -541,6 +560,10 @@ static void turn(yk_time until)
     }
     if (job != NULL && has_come(job_ends, &until)) {
         end_job();
+    }
+    if (has_come(computed_at, &until)) {
+        end_computing();
+        return;
     }
     if (has_come(box_job_ends, &until)) {
         end_box_job();

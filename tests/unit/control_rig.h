@@ -44,6 +44,7 @@ struct bar {
     bool is_on_box;             /* likewise */
     const struct yk_zone *zone; /* likewise; NULL: UTC */
     json_t *site;               /* likewise, as in control.json; borrowed */
+    size_t large_site;          /* likewise, as in the options; it needs `compute` */
     struct dice dice;
     unsigned loss; /* per mille, for each receiver */
     struct bar_node nodes[BAR_NODES];
@@ -53,6 +54,7 @@ struct bar {
     const char *disk_problem;   /* "": none */
     yk_time disk_time;          /* that a job takes */
     yk_time box_time;           /* that a job for boxes takes */
+    yk_time compute_time;       /* until the result of `compute` arrives */
     json_t *answers;            /* by ticket - 1: null, or the body with `status` */
     json_t *events;             /* [account, event] */
     bool watches;               /* a state opens a stream; its `event` is an index in `events` */
@@ -74,7 +76,8 @@ struct bar {
     void (*on_post)(json_t *message);                     /* to the webhook; borrowed */
     void (*on_mail)(json_t *message); /* NULL: the next start of control has no mail */
     void (*on_beat)(void);
-    bool lacks_webhook; /* for the next start of control */
+    json_t *(*compute)(void); /* returns a new value for YK_CONTROL_COMPUTED */
+    bool lacks_webhook;       /* for the next start of control */
 };
 extern struct bar bar;
 

@@ -1,4 +1,4 @@
-/* isolate.h - the first step of a forked child that is going to read untrusted data. */
+/* isolate.h - the first step of a forked child that must not reach what its parent has open. */
 #pragma once
 
 #include <sys/types.h>

@@ -127,6 +127,9 @@ static void print_schedule(const json_t *schedule)
     json_array_foreach (json_object_get(schedule, "conflicts"), i, item) {
         yk_print(stdout, "    warning: %s", yk_client_text(item, "text", ""));
     }
+    if (json_is_true(json_object_get(schedule, "conflicts_pending"))) {
+        yk_print(stdout, "    conflicts: not known yet; ask again in a moment");
+    }
 }
 
 static void print_answer(const json_t *answer)

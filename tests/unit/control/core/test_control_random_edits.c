@@ -5,6 +5,7 @@
  * show a preset. EDIT_SITES=N tries N sites, and EDIT_SEED=N starts with that one. */
 #include <stdarg.h>
 
+#include "unit/computer_trace.h"
 #include "unit/schedule_trace.h"
 
 #define COUNT(list) (sizeof(list) / sizeof *(list))
@@ -611,13 +612,17 @@ static uint64_t number_from(const char *variable, uint64_t usual)
     return value != NULL ? strtoull(value, NULL, 10) : usual;
 }
 
-START_TEST(the_check_names_what_breaks_and_schedules_stay_current)
+static void try_sites(bool has_child)
 {
     uint64_t first = number_from("EDIT_SEED", 1), count = number_from("EDIT_SITES", 50);
     int made = 0, harmful = 0;
 
     for (uint64_t seed = first; seed < first + count; seed++) {
         open_random_site(seed);
+        if (has_child) {
+            trace_use_child();
+            trace_restart();
+        }
         for (int i = 0; i < EDITS_A_SITE; i++) {
             int broken = try_edit(seed);
 
@@ -633,12 +638,26 @@ START_TEST(the_check_names_what_breaks_and_schedules_stay_current)
     printf("%d edits, of which %d broke something\n", made, harmful);
     ck_assert_int_ge(4 * harmful, made);
     ck_assert_int_ge(2 * (uint64_t)made, count * EDITS_A_SITE);
+    ck_assert(has_child ? trace_children >= count * EDITS_A_SITE : trace_children == 0);
+}
+
+START_TEST(the_check_names_what_breaks_and_schedules_stay_current)
+{
+    try_sites(false);
+}
+END_TEST
+
+START_TEST(the_same_holds_if_a_child_computes_the_answers)
+{
+    trace_children = 0;
+    try_sites(true);
 }
 END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {the_check_names_what_breaks_and_schedules_stay_current, NULL};
+    const TTest *const tests[] = {the_check_names_what_breaks_and_schedules_stay_current,
+                                  the_same_holds_if_a_child_computes_the_answers, NULL};
 
     return suite_main("control random edits", tests);
 }

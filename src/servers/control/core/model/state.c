@@ -85,6 +85,16 @@ const char *yk_request_key(char out[24], json_int_t request)
 
 /* ---- records */
 
+bool yk_control_is_large(const struct yk_control *control)
+{
+    size_t records = json_object_size(yk_records(control, "rooms")) +
+                     json_object_size(yk_records(control, "salvos")) +
+                     json_object_size(yk_records(control, "schedules"));
+
+    return control->large_site > 0 && !control->is_copy &&
+           control->devices.count * records >= control->large_site;
+}
+
 json_t *yk_records(const struct yk_control *control, const char *table)
 {
     return yk_object_in(control->records, table);
