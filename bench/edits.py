@@ -1,13 +1,18 @@
 """How long an edit holds up the control server of a large site, relative to one GET /state."""
 
 import argparse
+import contextlib
 import datetime
+import itertools
 import pathlib
+import re
+import select
 import statistics
 import struct
 import threading
 import time
 from collections.abc import Callable
+from http import HTTPStatus
 from typing import Any
 
 from control import Control
@@ -20,8 +25,12 @@ DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
 AFTERMATH_S = 1.5  # for the save, and for the events of an open page
 QUIET_MS = 100  # of CPU time in AFTERMATH_S; the announcements alone take less
 STATE_READS = 3
+TIMES_OF_DAY = 8  # that the schedules share
+USUAL_SWITCHES = 40
+SAMPLE_PAUSE_S = 0.1
 TURN = struct.Struct("q")
 STATE = ("GET", "/state", None)
+WEEK = ("GET", "/week", None)
 REMOVAL = {"number": None}
 
 Request = tuple[str, str, Any]
@@ -30,10 +39,12 @@ Request = tuple[str, str, Any]
 class Site:
     """Each preset has a schedule. Half of them name every screen; the others have a line for each room, or `*`.
 
-    Only rooms and patterns reach the screen "spare". A page is open."""
+    The schedules share a few times of day. Only rooms and patterns reach the screen "spare". A page is open."""
 
     def __init__(self, lab: Lab, divisor: int) -> None:
         office = lab.host("office")
+        self.switches = itertools.count()
+        self.opened = datetime.datetime.now(datetime.UTC)
         self.turns = office.root / "turns"
         self.turns.write_bytes(TURN.pack(0))
         self.control = Control(office, site={"time_zone": "UTC"})
@@ -67,7 +78,7 @@ class Site:
             {"screen": word, "source": self.sources[(number + n // 10) % len(self.sources)]}
             for n, word in enumerate(kinds[number % len(kinds)])
         ]
-        due = datetime.datetime.now(datetime.UTC) + datetime.timedelta(minutes=150 + 5 * number)
+        due = self.opened + datetime.timedelta(minutes=150 + 60 * (number // 4 % TIMES_OF_DAY))
         self.control.call("PUT", f"/salvos/p{number}", {"lines": lines})
         self.control.call(
             "PUT", f"/schedules/s{number}", {"salvo": f"p{number}", "days": DAYS, "times": [f"{due:%H:%M}"]}
@@ -87,17 +98,66 @@ class Site:
             self.wait_until_quiet()
         return int(TURN.unpack(self.turns.read_bytes())[0]) / 1e6
 
-    def measure(self, name: str, requests: list[Request]) -> None:
+    def outdate_plans(self) -> None:
+        self.control.call("PUT", "/screens/tv-6", {"name": f"Screen {time.monotonic_ns()}"})
+        self.control.call("GET", "/screens/tv-6")  # so that the edit's own turn has ended
+
+    def measure(self, name: str, requests: list[Request], follows_edit: bool = False) -> None:
         """Each request is compared with reads just before it, because a virtual machine's speed drifts."""
         pairs = []
         for request in requests:
             state_ms = statistics.median(self.longest_turn_ms(STATE, False) for _ in range(STATE_READS))
+            if follows_edit:
+                self.outdate_plans()
             pairs.append((self.longest_turn_ms(request, True), state_ms))
         say(
             f"edit-{name}",
             screens=len(self.screens) + 1,
             turn_ms=statistics.median(turn_ms for turn_ms, _ in pairs),
             states=statistics.median(turn_ms / state_ms for turn_ms, state_ms in pairs),
+        )
+
+    def switch_ms(self) -> float:
+        source = self.sources[next(self.switches) % 2]
+        began = time.monotonic()
+        self.control.switch(["tv-7"], source)
+        return (time.monotonic() - began) * 1000
+
+    def during(self, request: Request, sample: Callable[[], float]) -> list[float]:
+        """Takes samples until the request is answered."""
+        connection = self.control.send(*request)
+        samples = [sample()]
+        while not select.select([connection.sock], [], [], SAMPLE_PAUSE_S)[0]:
+            samples.append(sample())
+        assert connection.getresponse().status == HTTPStatus.OK
+        return samples
+
+    def memory_mib(self) -> float:
+        """Of the server and its child together. Shared pages count once."""
+        assert self.control.process is not None
+        pid, kib = self.control.process.pid, 0
+        for one in (pid, *pathlib.Path(f"/proc/{pid}/task/{pid}/children").read_text().split()):
+            with contextlib.suppress(OSError):  # the child has just ended
+                rollup = pathlib.Path(f"/proc/{one}/smaps_rollup").read_text()
+                kib += sum(map(int, re.findall(r"^Pss: +(\d+)", rollup, re.MULTILINE)))
+        return kib / 1024
+
+    def measure_beside(self, name: str, request: Request, rounds: int) -> None:
+        """Switches with and without the request take turns, for the same reason."""
+        usual, beside = [], []
+        for _ in range(rounds):
+            for _ in range(USUAL_SWITCHES):
+                time.sleep(SAMPLE_PAUSE_S)
+                usual.append(self.switch_ms())
+            beside += self.during(request, self.switch_ms)
+        self.wait_until_quiet()
+        say(
+            f"edit-{name}",
+            screens=len(self.screens) + 1,
+            switch_ms=statistics.median(beside),
+            usual_switches=statistics.median(beside) / statistics.median(usual),
+            usual_mib=self.memory_mib(),
+            peak_mib=max(self.during(request, self.memory_mib)),
         )
 
     def wait_until_quiet(self) -> None:
@@ -126,6 +186,8 @@ def checks(site: Site) -> dict[str, Request]:
         "check-remove-named": check("PUT", f"/screens/{named}", REMOVAL),
         "check-replace-named": check("PUT", "/screens/new", {"replaces": named}),
         "check-room-sources": check("PUT", "/rooms/r0", {"sources": ["src-2"]}),
+        "check-rename-source": check("PUT", "/sources/src-4", {"name": "Racing"}),
+        "check-remove-room": check("DELETE", "/rooms/r3", {}),
         "check-new-room": check("PUT", "/rooms/Terrace", {"screens": []}),
     }
 
@@ -137,7 +199,17 @@ def repeatable() -> dict[str, Callable[[int], Request]]:
         "link": lambda _: ("PUT", "/accounts/manager", {"token": True}),
         "order-sources": lambda n: ("PUT", "/sources/src-3", {"place": n}),
         "order-rooms": lambda n: ("PUT", "/rooms/r1", {"place": n}),
+        "order-empty-room": lambda n: ("PUT", "/rooms/Empty", {"place": n}),
         "order-presets": lambda n: ("PUT", "/salvos/p1", {"place": n}),
+    }
+
+
+def after_an_edit() -> dict[str, Request]:
+    return {
+        "week": WEEK,
+        "state": STATE,
+        "schedules": ("GET", "/schedules", None),
+        "lock-check": ("PUT", "/locks", {"screens": ["tv-3"], "minutes": 1440, "dry": True}),
     }
 
 
@@ -146,7 +218,7 @@ def single(site: Site) -> dict[str, Request]:
     wall = {"layout": "1x2", "screens": site.screens[4:6]}
     return {
         "move": ("PUT", "/rooms/r0", {"screens": [*site.rooms[0], site.screens[2]]}),
-        "week-after-move": ("GET", "/week", None),
+        "week": WEEK,
         "room-sources": ("PUT", "/rooms/r0", {"sources": ["src-2"]}),
         "rename-room": ("PUT", "/rooms/r1", {"name": "Terrace"}),
         "rename-screen": ("PUT", "/screens/tv-3", {"name": "Door"}),
@@ -176,7 +248,10 @@ def edits(args: argparse.Namespace) -> None:
                 site.measure(name, [numbered(n) for n in range(rounds)])
             for name, request in checks(site).items():
                 site.measure(name, [request] * rounds)
+            for name, request in after_an_edit().items():
+                site.measure(f"{name}-after-edit", [request] * rounds, follows_edit=True)
             site.add_staff()
+            site.measure_beside("beside-check", checks(site)["check-room-sources"], rounds)
             for name, request in checks(site).items():
                 site.measure(f"{name}-staff", [request])
             for name, request in single(site).items():
