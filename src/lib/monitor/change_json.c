@@ -122,6 +122,9 @@ void yk_history_members(struct yk_json_writer *line, const struct yk_site *site,
     if (entry->is_meanwhile) {
         yk_line_bool(line, "meanwhile", true);
     }
+    if (entry->has_restarted) {
+        yk_line_bool(line, "restarted", true);
+    }
     if (entry->is_unclean) {
         yk_line_bool(line, "unclean", true);
     }

@@ -41,6 +41,7 @@ struct yk_history_entry {
     bool changes_condition; /* of a live node: its faults, warnings, power or fallback */
     bool is_switch;         /* the source or the tile has changed */
     bool is_meanwhile;      /* it was found after a gap, so its time is not known */
+    bool has_restarted;     /* RETURNED: its agent has started, and no bye was heard */
     bool is_unclean;        /* RETURNED, RESTARTED: its agent has started without a bye */
     bool is_still_silent;   /* GAP_ENDED: it has timed out, and no other host was heard */
     enum yk_fault fault;    /* the fault or warning that has begun or ended */

@@ -227,6 +227,11 @@ static void add_gap(char *out, const struct yk_history_entry *entry)
     }
 }
 
+static void add_restart(char *out, const struct yk_history_entry *entry)
+{
+    ADD(out, "%s", entry->is_unclean ? UNCLEAN : "restarted");
+}
+
 static void add_entry(char *out, const struct yk_site *site, const struct yk_history_entry *entry)
 {
     const struct yk_node_verdict *verdict = &entry->condition.verdict;
@@ -242,13 +247,13 @@ static void add_entry(char *out, const struct yk_site *site, const struct yk_his
         if (entry->duration > 0) {
             JOIN(out, "after %s", yk_duration(absence, entry->duration));
         }
-        if (entry->is_unclean) {
-            ADD(out, UNCLEAN);
+        if (entry->has_restarted) {
+            add_restart(out, entry);
         }
         add_picture(out, site, entry);
         break;
     case YK_HISTORY_RESTARTED:
-        ADD(out, "%s", entry->is_unclean ? UNCLEAN : "restarted");
+        add_restart(out, entry);
         break;
     case YK_HISTORY_SWITCHED:
         add_picture(out, site, entry);

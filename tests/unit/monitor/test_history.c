@@ -806,7 +806,7 @@ START_TEST(a_power_cut_of_the_site_stays_visible)
     is_forwarded = true;
     send_event(2, YK_EVENT_STARTED);
     pass(10);
-    expect("cam back\ntv back; shows cam\n");
+    expect("cam back\ntv back; restarted; shows cam\n");
     stop();
 }
 END_TEST
