@@ -11,7 +11,9 @@ import agent
 import case
 import manual
 from case import equal, exits, true
+from clock import Clock
 from crowd import Crowd
+from firewall import close_firewall
 from lab import need_nftables, wait_for
 from node_folder import Folder
 
@@ -253,7 +255,60 @@ def test_a_site_does_not_pass_without_nodes_or_with_a_mistyped_key(lab):
     enc = case.encoder(lab)
     case.decoder(lab, "typo", more={"psk_file": str(agent.key_file(lab.agent_dir, b"a typing error\n", "typo.psk"))})
     done = wait_for("it is named", lambda: "typo" in (done := enc.yoke("why")).err and done)
-    true("with another key: 1" in exits(done, 69, "why").out, done)
+    true("dropped for their key or clock: 1" in exits(done, 69, "why").out, done)
+
+
+def test_a_site_does_not_pass_with_a_clock_that_is_far_ahead(lab):
+    enc, laptop = case.encoder(lab), lab.host("laptop")
+    case.decoder(lab, "early", start=False).start(env=Clock(lab, "early", 7200).env)
+    for run in (enc.yoke, lambda *words: from_host(laptop, *words)):
+        done = wait_for("it is named", lambda run=run: "early" in (done := run("why")).err and done)
+        true("dropped for their key or clock: 1" in exits(done, 69, "why").out, done)
+    true("offline screens are not known" in done.out, done)
+
+
+def test_a_site_does_not_pass_with_a_hung_agent_on_this_host(lab):
+    enc, dec = case.encoder(lab), case.decoder(lab)
+    case.wait_both(enc, dec)
+    dec.process.signal(signal.SIGSTOP)
+    done = dec.yoke("why", "--json")
+    dec.process.signal(signal.SIGCONT)
+    equal((done.exit, findings(done)), (1, [("fault", "dec", "broken"), ("site", None, "broken")]), done)
+
+
+def test_a_known_node_with_a_wrong_key_is_not_just_offline(lab):
+    enc, dec = case.encoder(lab), case.decoder(lab)
+    case.wait_both(enc, dec)
+    dec.stop()
+    config = json.loads(dec.config_file.read_text())
+    config["psk_file"] = str(agent.key_file(lab.agent_dir, b"a typing error\n", "typo.psk"))
+    dec.config_file.write_text(json.dumps(config))
+    dec.start()
+    done = wait_for("the cause", lambda: "signed with another key" in (done := enc.yoke("why")).out and done)
+    exits(done, 1, "why")
+    true(f"next: on {dec.host.address}: yoke why\n" in enc.yoke("why", "dec").out, "the next step")
+
+
+def test_the_nodes_of_a_deaf_host_share_one_line(lab):
+    enc, rack = case.encoder(lab), Folder(lab.host("rack"))
+    for number in range(5):
+        rack.add_screen(f"tv-{number}")
+    rack.start()
+    for number in range(5):
+        enc.wait_hears(f"tv-{number}")
+
+    def expect_one(start, advice):
+        def is_said():
+            first, *rest = enc.yoke("why").out.splitlines()
+            return first.startswith(start) and "likewise 4 more" in first and len(rest) == 2 and advice in rest[0]
+
+        wait_for(start, is_said, explain=lambda: enc.yoke("why"))
+
+    rack.host.ignore(enc.host.address)
+    expect_one("BROKEN  hears", "yoke why tv-0")
+    equal(len(findings(enc.yoke("why", "--json"))), 6, "the lines in JSON")
+    close_firewall(rack.host)
+    expect_one("BROKEN  fault", f"on {rack.host.address}: allow IGMP")
 
 
 def test_the_list_shows_releases_if_they_differ(lab):

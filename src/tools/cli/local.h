@@ -73,7 +73,7 @@ void yk_local_print_isolation(const struct yk_local *local, struct yk_context *c
  * site key, and the cause of this host's isolation. */
 void yk_local_print_findings(const struct yk_local *local, const struct yk_context *context);
 /* Prints all that the verdicts on the nodes leave out: those findings or the tool's own, and the
- * unknown nodes that use another key. Returns the number of such nodes. */
+ * unknown nodes whose frames are dropped. Returns the number of such nodes. */
 size_t yk_local_print_beyond_nodes(const struct yk_local *local, struct yk_context *context);
 /* Fills `findings` with those of one agent. */
 void yk_local_findings_of(const struct yk_local *local, const struct yk_id *agent,

@@ -157,14 +157,14 @@ static void print_findings(struct yk_context *context)
 }
 
 /* A known node has the cause in its verdict. Explains one, because a whole site may be next door. */
-static size_t print_unknown_senders(const struct yk_site *site)
+static size_t print_unknown_senders(const struct yk_site *site, enum yk_refused_why why)
 {
     char text[YK_REFUSED_TEXT_MAX], others[YK_REFUSAL_MAX] = "";
     const struct yk_refused *refused = NULL;
     size_t count = 0;
 
     while (site->peers.table.count > 0 &&
-           (refused = yk_site_next_refused(site, YK_REFUSED_KEY, refused, yk_now())) != NULL) {
+           (refused = yk_site_next_refused(site, why, refused, yk_now())) != NULL) {
         if (yk_peers_find(&site->peers, &refused->origin) != NULL ||
             yk_origin_parse(refused->origin.text).program != NULL) {
             continue;
@@ -187,7 +187,13 @@ size_t yk_local_print_beyond_nodes(const struct yk_local *local, struct yk_conte
     if (local->agents == 0) {
         print_findings(context);
     }
-    return print_unknown_senders(&context->observer->site);
+
+    size_t count = 0;
+
+    for (enum yk_refused_why why = YK_REFUSED_KEY; why <= YK_REFUSED_HIGH; why++) {
+        count += print_unknown_senders(&context->observer->site, why);
+    }
+    return count;
 }
 
 void yk_local_findings_of(const struct yk_local *local, const struct yk_id *agent,
