@@ -15,6 +15,25 @@ window.fetch = async (url, options) => {
   throw new TypeError("the response was lost");
 }"""
 
+# The first check fails. The second waits for releaseCheck(), which ends once the page has reacted to its answer.
+FAIL_AND_HOLD_CHECKS = """const real = fetch;
+let checks = 0;
+window.methods = [];
+window.fetch = async (url, options) => {
+  if (!url.endsWith("/impact")) {
+    if (options?.method === "DELETE") methods.push(url);
+    return real(url, options);
+  }
+  if (++checks === 1) return Response.json({type: "error", error: "unfinished", text: "try again"}, {status: 503});
+  const response = await real(url, options);
+  return new Promise((answer) => {
+    window.releaseCheck = async () => {
+      answer(response);
+      await real("/api/v1/state");
+    };
+  });
+}"""
+
 
 def test_an_edit_names_what_it_will_break(lab):
     venue = Venue(lab, ROOMS, SOURCES, real=False)
@@ -124,6 +143,29 @@ def test_the_dialog_says_for_whom_a_wall_stops_and_what_a_replacement_cannot_do(
             "the wall's advice",
             lambda: "does not support video walls" in admin.run("return wallProblems()[0]?.text ?? ''"),
         )
+
+
+def test_a_failed_check_says_so_and_cancel_holds_during_a_slow_one(lab):
+    venue = Venue(lab, ROOMS, SOURCES, real=False)
+    venue.put("salvos", "Match", lines=[{"screen": "room:Bar", "source": "news"}])
+    with venue.page("admin", "admin") as admin:
+        admin.run(FAIL_AND_HOLD_CHECKS)
+        admin.run("confirmDelete('salvos', 'Match', 'It is gone for good.')")
+        admin.wait_text(WARNING, "could not check what this affects")
+        admin.press(".form-dialog .danger")
+        admin.wait("the second check", lambda: admin.run("return 'releaseCheck' in window"))
+        admin.press("Cancel")
+        equal(admin.run("return releaseCheck().then(() => methods)"), [], "the edits that were sent")
+
+
+def test_a_limited_operator_sees_the_week_with_a_preset_of_several_rooms(lab):
+    venue = Venue(lab, ROOMS, SOURCES, real=False)
+    venue.put("salvos", "Open", lines=[{"screen": f"room:{room}", "source": "news"} for room in ("Bar", "Terrace")])
+    venue.put("schedules", "Morning", salvo="Open", days="mon tue wed thu fri sat sun".split(), times=["10:00"])
+    with venue.page(rooms=["Bar"]) as anna:  # which fails if a script has
+        anna.tab("schedules")
+        anna.press("Next week")
+        anna.wait_text(".week-day", "Morning")
 
 
 def test_a_schedule_is_not_saved_twice_after_a_lost_response(lab):

@@ -71,6 +71,7 @@ async function impactOf(edits) {
   return { warning: [...lines, ...patternAdvice(answer.dependents), hidden].filter(Boolean).join("\n\n") };
 }
 
+const UNCHECKED_TEXT = "The server could not check what this affects. It checks again when you confirm.";
 const removal = { isOpening: false };
 
 /**
@@ -87,7 +88,7 @@ async function confirmRemoval(edit, title, parts, action, submit, open = openDia
     return;
   }
   removal.isOpening = true;
-  const notice = make("p", "form-warning", (await impactOf([edit])).warning ?? "");
+  const notice = make("p", "form-warning", (await impactOf([edit])).warning ?? UNCHECKED_TEXT);
   removal.isOpening = false;
   open(
     title,
@@ -95,6 +96,9 @@ async function confirmRemoval(edit, title, parts, action, submit, open = openDia
     action,
     async (...more) => {
       const { warning, ...answer } = await impactOf([edit]);
+      if (!notice.closest("dialog[open]")) {
+        return {}; // it was cancelled during the check
+      }
       if (warning && warning !== notice.textContent) {
         setText(notice, warning);
         return pageError(`the list above has changed; check it, and press ${action} again`);

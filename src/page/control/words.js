@@ -67,7 +67,7 @@ function deviceName({ id, name }, role = "device") {
     return (device.room && device.room !== device.name ? nameText(device.room) + " " : "") + shortName(device);
   }
   // A source that is not online may as well have been removed.
-  if (role === "source" && !hasAllRooms() && !screenList().some(({ verdict }) => verdict?.node === id && verdict.code === "source-offline")) {
+  if (role === "source" && !hasAllRooms() && !screenList().some(({ verdict }) => verdict?.code === "source-offline" && verdict.node === id)) {
     return HIDDEN_SOURCE;
   }
   return GENERATED_ID.test(id) ? "Unknown " + role : nameText(id);

@@ -230,10 +230,13 @@ async function saveSchedule(old, name, send) {
     .filter((date) => !old.exception_dates?.[date])
     .sort()
     .map((date) => nameText(dates[date].name));
-  if (answer.conflicts?.length > 0 || skips.length > 0) {
+  if (answer.conflicts?.length > 0 || answer.conflicts_pending || skips.length > 0) {
+    const conflicts = answer.conflicts_pending
+      ? "Its conflicts are not known yet. Look at the schedule again in a moment."
+      : conflictsText(answer);
     const skipText =
       skips.length > 0 && `A run is skipped on ${fewText(skips)}. To restore it, edit the exception date.`;
-    say("Saved with a warning", [conflictsText(answer), skipText].filter(Boolean).join("\n"), "waiting");
+    say("Saved with a warning", [conflicts, skipText].filter(Boolean).join("\n"), "waiting");
   } else if (!answer.error) {
     say(
       "Saved",

@@ -27,9 +27,11 @@ async function lockScreens(screens, minutes) {
  * @param {string} reason
  */
 async function unlockScreens(screens, reason) {
-  const answers = await Promise.all(
-    screens.map((id) => api("DELETE", `${pathOf("locks", id)}?reason=${encodeURIComponent(reason)}`)),
-  );
+  const answers = [];
+  // One at a time: requests that wait would take all of the browser's connections from the switches.
+  for (const id of screens) {
+    answers.push(await api("DELETE", `${pathOf("locks", id)}?reason=${encodeURIComponent(reason)}`));
+  }
   const failure = answers.find((answer) => answer.error);
   if (!failure) {
     clearSelection();
@@ -105,6 +107,7 @@ async function openLockDialog() {
             `Select a duration. Only you will be able to switch ${free.length === 1 ? "it" : "them"}.`,
           ),
           times,
+          runs ? "" : make("p", "form-warning", "The server could not say which scheduled runs this delays."),
           runs?.length === 0
             ? ""
             : make(
