@@ -206,8 +206,10 @@ static bool admit(struct yk_receiver *receiver, struct yk_address from, struct y
         receiver->remux.has_ended = was_open;
         receiver->is_resuming = !is_new;
         receiver->sender = from;
-        if (is_same(from, receiver->other)) { /* it was early, as a restarted encoder is */
+        /* It was early, as a restarted encoder is, so its first keyframe was dropped. */
+        if (is_same(from, receiver->other)) {
             receiver->other.port = 0;
+            receiver->is_resuming = true;
         }
         receiver->pictures_at = now;
     }

@@ -26,7 +26,7 @@ struct yk_receiver {
     yk_time sparse_until; /* keyframes count as far apart until then */
     yk_time live_at;      /* when the sender last offered keyframes on request */
     bool is_damaged;      /* video was lost since the last keyframe */
-    bool is_resuming;     /* the sender is back after an outage, and has sent no keyframe yet */
+    bool is_resuming;     /* the sender is back, and no keyframe of it was taken yet */
 
     unsigned foreign;          /* rises with each datagram that is not MPEG-TS, falls with others */
     struct yk_rtp foreign_rtp; /* the last of them, without payload */

@@ -243,6 +243,22 @@ START_TEST(a_live_stream_resumes_at_a_requested_keyframe_after_an_outage)
 }
 END_TEST
 
+START_TEST(a_restarted_encoder_is_asked_for_the_keyframe_that_came_too_early)
+{
+    start_playing();
+    mux.from = other;
+    play_marked(true);
+    mux.now += 500 * YK_MS;
+    video->frame = BYTES(H264_DELTA);
+    play_marked(true);
+    ck_assert(yk_receiver_supply(&mux.receiver, mux.now).wants_key_frame);
+    video->frame = BYTES(H264_KEY);
+    play_marked(true);
+    ck_assert_uint_gt(mux_read(), 0);
+    ck_assert(!yk_receiver_supply(&mux.receiver, mux.now).wants_key_frame);
+}
+END_TEST
+
 /* As in a folder with an image and a prepared video. */
 START_TEST(a_gap_between_keyframes_does_not_count_while_they_come_on_request)
 {
@@ -313,6 +329,7 @@ int main(void)
         a_truncated_packet_is_dropped,
         a_second_sender_waits_until_the_first_is_silent,
         a_live_stream_resumes_at_a_requested_keyframe_after_an_outage,
+        a_restarted_encoder_is_asked_for_the_keyframe_that_came_too_early,
         a_gap_between_keyframes_does_not_count_while_they_come_on_request,
         a_cut_sender_is_replaced_at_once,
         a_sender_without_video_gives_way_to_one_with_a_stream,
