@@ -267,6 +267,16 @@ def test_a_site_does_not_pass_with_a_clock_that_is_far_ahead(lab):
     true("offline screens are not known" in done.out, done)
 
 
+def test_the_site_check_warns_of_a_clock_as_the_list_does(lab):
+    enc = case.encoder(lab)
+    case.decoder(lab)
+    case.decoder(lab, "late", start=False).start(env=Clock(lab, "late", -600).env)
+    for node in ("dec", "late"):
+        enc.wait_hears(node)
+    for verb in ("list", "why"):
+        wait_for(verb, lambda verb=verb: "behind this host's" in enc.yoke(verb).out, explain=lambda: enc.yoke("why"))
+
+
 def test_a_site_does_not_pass_with_a_hung_agent_on_this_host(lab):
     enc, dec = case.encoder(lab), case.decoder(lab)
     case.wait_both(enc, dec)

@@ -6,6 +6,7 @@
 #include "cli/arrival.h"
 #include "cli/context.h"
 #include "cli/local.h"
+#include "cli/node_warnings.h"
 #include "cli/writer.h"
 #include "command/access.h"
 #include "command/print.h"
@@ -43,7 +44,6 @@ static bool print_roster(struct yk_context *context, const struct yk_local *loca
     const struct yk_peers *peers = &context->observer->site.peers;
     struct yk_roster roster = {.context = context, .local = local, .now = yk_now()};
     const struct yk_peer *peer = NULL;
-    struct yk_clocks clocks;
 
     roster.peers = yk_new((peers->table.count + 1) * sizeof *roster.peers, why);
     if (roster.peers == NULL) {
@@ -57,8 +57,7 @@ static bool print_roster(struct yk_context *context, const struct yk_local *loca
         roster.peers[roster.count++] = peer;
     }
     qsort(roster.peers, roster.count, sizeof *roster.peers, by_id);
-    yk_clocks_compare(&clocks, peers, 0);
-    roster.own_clock_is_wrong = clocks.peers > 1 && yk_clock_is_apart(clocks.ahead_ms);
+    roster.own_clock_is_wrong = yk_own_clock_is_wrong(peers);
     yk_writer(json)->roster(stdout, &roster);
     fflush(stdout);
     yk_problems_free(&roster.problems);

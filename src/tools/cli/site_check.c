@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "cli/node_warnings.h"
 #include "cli/ping_loop.h"
 #include "cli/writer.h"
 #include "command/print.h"
@@ -82,10 +83,12 @@ static enum yk_fault obstacle_in(const struct report *report, size_t index)
 
 static bool share_obstacle(const struct report *report, size_t a, size_t b)
 {
-    const enum yk_fault obstacle = obstacle_in(report, b);
+    const struct yk_peer *left = report->problems.list[a].peer;
+    const struct yk_peer *right = report->problems.list[b].peer;
 
-    return obstacle != YK_FAULT_NONE && obstacle_in(report, a) == obstacle &&
-           yk_same_host(report->problems.list[a].peer, report->problems.list[b].peer);
+    return left != nullptr && right != nullptr && yk_same_host(left, right) &&
+           obstacle_in(report, b) != YK_FAULT_NONE &&
+           obstacle_in(report, a) == obstacle_in(report, b);
 }
 
 static void print_problem(struct report *report, size_t index)
@@ -112,6 +115,7 @@ static void print_problem(struct report *report, size_t index)
 static void print_faults(struct report *report)
 {
     const struct yk_problems *problems = &report->problems;
+    const bool own_clock_is_wrong = yk_own_clock_is_wrong(problems->peers);
     const struct yk_peer *peer = nullptr;
     char text[YK_PROBLEM_TEXT_MAX];
 
@@ -130,6 +134,7 @@ static void print_faults(struct report *report)
     while ((peer = yk_peers_next(problems->peers, peer)) != nullptr) {
         const struct yk_condition condition = yk_condition_of(problems->peers, peer);
         struct yk_wall_problem wall;
+        struct yk_node_warnings warnings;
         struct yk_notes notes;
 
         if (yk_wall_problem(&wall, problems->peers, peer)) {
@@ -141,10 +146,9 @@ static void print_faults(struct report *report)
                 print_fault(report, &peer->entry.id, YK_CHECK_UNCHECKED, notes.list[i].text);
             }
         }
-        for (enum yk_playback_feature feature = 0; feature < YK_PLAYBACK_FEATURE_END; feature++) {
-            if (yk_playback_warning(text, peer, feature)) {
-                print_fault(report, &peer->entry.id, YK_CHECK_UNCHECKED, text);
-            }
+        yk_node_warnings_of(&warnings, problems->peers, peer, own_clock_is_wrong);
+        for (size_t i = 0; i < warnings.count; i++) {
+            print_fault(report, &peer->entry.id, YK_CHECK_UNCHECKED, warnings.list[i]);
         }
     }
 }

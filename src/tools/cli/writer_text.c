@@ -4,6 +4,7 @@
 
 #include "base/columns.h"
 #include "base/escape.h"
+#include "cli/node_warnings.h"
 #include "cli/writer.h"
 #include "command/print.h"
 #include "diagnosis/location.h"
@@ -117,6 +118,7 @@ static void print_reasons(FILE *out, const struct yk_roster *roster, const struc
     struct yk_condition condition = yk_condition_of(&site->peers, peer);
     struct yk_pairing waiting = yk_observer_waiting(roster->context->observer, &peer->entry.id);
     struct yk_wall_report wall;
+    struct yk_node_warnings warnings;
     struct yk_notes notes;
 
     if (yk_verdict_text(reason, site, peer, &condition.verdict, roster->now)) {
@@ -132,30 +134,13 @@ static void print_reasons(FILE *out, const struct yk_roster *roster, const struc
     if (yk_wall_report(&wall, &site->peers, peer)) {
         yk_print(out, "    %s", wall.text);
     }
-    for (enum yk_playback_feature feature = 0; feature < YK_PLAYBACK_FEATURE_END; feature++) {
-        if (yk_playback_warning(reason, peer, feature)) {
-            yk_print(out, "    %s", reason);
-        }
+    yk_node_warnings_of(&warnings, &site->peers, peer, roster->own_clock_is_wrong);
+    for (size_t i = 0; i < warnings.count; i++) {
+        yk_print(out, "    %s", warnings.list[i]);
     }
     if (peer->presence == YK_PRESENCE_LIVE && peer->key[0] != '\0' &&
         strcmp(peer->key, roster->context->access.auth.next.fingerprint) == 0) {
         yk_print(out, "    signs with the second key, %s (psk_file_next)", peer->key);
-    }
-}
-
-/* Prints a warning about a node whose clock is far from this host's. When this host's own clock
- * is the wrong one, another line reports that. */
-static void print_clock(FILE *out, const struct yk_roster *roster, const struct yk_peer *peer)
-{
-    char apart[YK_DURATION_MAX];
-
-    if (peer->has_clock && yk_clock_is_apart(peer->clock_ahead_ms) && !roster->own_clock_is_wrong) {
-        yk_print(out, "    its clock is %s %s this host's",
-                 yk_duration(apart, yk_clock_distance(peer->clock_ahead_ms)),
-                 peer->clock_ahead_ms > 0 ? "ahead of" : "behind");
-    }
-    if (yk_is_too_late_for_relays(roster->problems.peers, peer)) {
-        yk_print(out, "    %s; set it (\"timedatectl\")", YK_TOO_LATE_TEXT);
     }
 }
 
@@ -232,7 +217,6 @@ static void roster(FILE *out, const struct yk_roster *roster)
         fill(&row, roster, roster->peers[i]);
         print_row(out, widths, &row);
         print_reasons(out, roster, roster->peers[i]);
-        print_clock(out, roster, roster->peers[i]);
     }
     print_problems(out, roster);
     print_summary(out, roster);
