@@ -36,7 +36,7 @@ async function api(method, path, body, limitMs = CALL_LIMIT_MS, { keepalive = fa
       disconnect("signed-out");
     }
     const answer = await response.json();
-    return response.ok ? answer : withFieldLabel({ error: "server", text: response.statusText, retryAfter: response.headers.get("Retry-After"), ...answer }, body);
+    return response.ok ? answer : withFieldLabel({ error: "server", text: response.statusText, retryAfter: response.headers.get("Retry-After"), ...answer });
   } catch {
     return noAnswer();
   } finally {

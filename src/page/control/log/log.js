@@ -172,7 +172,7 @@
       return row.failed ? ["Not adopted", "", "bad"] : ["Adopted", "", "good"];
     }
     if (row.what === "box") {
-      return row.failed ? ["Failed", sentence(withFieldLabel({ text: row.text ?? "" }).text), "bad"] : ["Done", "", "good"];
+      return row.failed ? ["Failed", sentence(withFieldLabel(row).text ?? ""), "bad"] : ["Done", "", "good"];
     }
     if (row.what === "schedule") {
       return ["Not run", sentence(row.text), "bad"];

@@ -121,7 +121,7 @@ static bool add_until(struct yk_call *call, json_t *arguments)
     int64_t day = text != NULL ? yk_date_parse(text) : 0;
 
     if (day < 0) {
-        return yk_call_refuse(yk_call_about(call, "last_day"), YK_ERROR_SYNTAX,
+        return yk_call_refuse(call, YK_ERROR_SYNTAX,
                               "last_day: invalid date \"%s\"; expected one such as 2026-12-31",
                               text);
     }

@@ -70,7 +70,7 @@ struct yk_box_order {
 
 /* ---- the log */
 
-void yk_box_log(struct yk_control *control, json_t *row, const char *cause)
+static void add_failure(json_t *row, const char *field, const char *cause)
 {
     char text[2 * YK_REFUSAL_MAX] = "";
 
@@ -78,7 +78,13 @@ void yk_box_log(struct yk_control *control, json_t *row, const char *cause)
         yk_append(text, sizeof text, "", "%s", cause);
         json_object_update_new(
             row, json_pack("{s:b, s:o}", "failed", true, "text", yk_text_value(text)));
+        yk_add_field(row, field);
     }
+}
+
+void yk_box_log(struct yk_control *control, json_t *row, const char *cause)
+{
+    add_failure(row, nullptr, cause);
     yk_row_publish(control, row);
 }
 
@@ -123,7 +129,7 @@ static json_t *summarize(const struct yk_control *control, const struct yk_box_o
 
 /* `result` is NULL for a refusal, and `cause` for a success. */
 static void log_order(struct yk_control *control, const struct yk_box_order *order,
-                      const json_t *result, const char *cause)
+                      const json_t *result, const char *field, const char *cause)
 {
     const struct yk_box_request *request = &order->job.request;
     struct yk_id node =
@@ -134,7 +140,8 @@ static void log_order(struct yk_control *control, const struct yk_box_order *ord
                                           yk_box_verb_name(request->verb), "node",
                                           node.size > 0 ? node.text : NULL, "summary",
                                           summarize(control, order, result)));
-    yk_box_log(control, row, cause);
+    add_failure(row, field, cause);
+    yk_row_publish(control, row);
 }
 
 /* ---- the site's one update, which outlasts its request and even this server */
@@ -196,7 +203,7 @@ static void refuse(struct yk_control *control, struct yk_box_order *order, const
     }
     if (verbs[verb].action != NULL && !order->answers_early &&
         !(known->is_temporary && (verb == YK_BOX_UPLOAD || verb == YK_BOX_PUT))) {
-        log_order(control, order, NULL, text);
+        log_order(control, order, NULL, field, text);
     }
     yk_call_refuse_with(&call, known->error,
                         json_pack("{s:s, s:o, s:o*}", "reason", reason, "text", yk_text_value(text),
@@ -221,7 +228,7 @@ static void succeed(struct yk_control *control, struct yk_box_order *order,
     }
     if (verbs[request->verb].done != NULL &&
         (request->verb != YK_BOX_PUT || yk_flag_of(result, "done"))) {
-        log_order(control, order, result,
+        log_order(control, order, result, nullptr,
                   yk_flag_of(result, "works") ? NULL : yk_text_of(result, "cause"));
     }
     json_object_del(result, "was_upload");

@@ -138,9 +138,9 @@ static bool read_number(struct yk_call *call, const char *member, double least, 
     number = strtod(text, &end);
     json_object_set_new(call->query, member, json_real(number));
     return (end != text && *end == 0 && number >= least && number <= most) ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX,
-                          "%s: invalid value \"%s\"; expected a number from %.0f to %.0f", member,
-                          text, least, most);
+           yk_call_refuse_member(call,
+                                 "%s: invalid value \"%s\"; expected a number from %.0f to %.0f",
+                                 member, text, least, most);
 }
 
 static bool is_number(const char *text)
@@ -184,8 +184,8 @@ static bool check_flag(struct yk_call *call, const char *member)
     const char *text = yk_text_of(call->body, member);
 
     return text == NULL || yk_text_is(text, "true") || yk_text_is(text, "false") ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX, "%s: invalid value \"%s\"; expected true or false",
-                          member, text);
+           yk_call_refuse_member(call, "%s: invalid value \"%s\"; expected true or false", member,
+                                 text);
 }
 
 static bool read_problems(struct yk_call *call)

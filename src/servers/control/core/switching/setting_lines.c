@@ -39,7 +39,7 @@ static bool check_member(struct yk_call *call, const char *place, const char *na
         char why[YK_REFUSAL_MAX];
 
         return yk_message_order_read(&order, value, why) ||
-               yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s", place, why);
+               yk_call_refuse_member(call, "%s%s", place, why);
     }
     if (key == YK_SETTING_FALLBACK && json_is_string(value) &&
         json_string_length(value) <= YK_NAME_BYTES_MAX) {
@@ -47,10 +47,10 @@ static bool check_member(struct yk_call *call, const char *place, const char *na
     }
     return (yk_setting_from_value(&scratch, key, value) &&
             (key != YK_SETTING_TV_CHANNEL || scratch.has_value != 0)) ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s: invalid value %s; expected %s%s", place,
-                          name, YK_SHOWN(value), yk_setting_values(key),
-                          json_is_number(value) && key == YK_SETTING_TV_CHANNEL ? ", as a string"
-                                                                                : "");
+           yk_call_refuse_member(
+               call, "%s%s: invalid value %s; expected %s%s", place, name, YK_SHOWN(value),
+               yk_setting_values(key),
+               json_is_number(value) && key == YK_SETTING_TV_CHANNEL ? ", as a string" : "");
 }
 
 bool yk_check_settings(struct yk_call *call, size_t index, json_t *set)

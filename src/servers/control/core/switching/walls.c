@@ -36,9 +36,9 @@ bool yk_check_layout(struct yk_call *call, const char *member, unsigned *rows, u
     const json_t *layout = json_object_get(call->body, member);
 
     return yk_wall_parse(yk_slice_of(json_string_value(layout)), rows, columns) ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX,
-                          "%s: invalid value %s; expected ROWSxCOLUMNS from 1x2 to %dx%d", member,
-                          YK_SHOWN(layout), YK_WALL_SIDE_MAX, YK_WALL_SIDE_MAX);
+           yk_call_refuse_member(call,
+                                 "%s: invalid value %s; expected ROWSxCOLUMNS from 1x2 to %dx%d",
+                                 member, YK_SHOWN(layout), YK_WALL_SIDE_MAX, YK_WALL_SIDE_MAX);
 }
 
 static bool check_source(struct yk_call *call)
