@@ -1,6 +1,6 @@
-"""The page repeats four rules of the server for speed. Both must give the same answers for the cases in rules.json.
+"""The page repeats some rules of the server for speed. Both must give the same answers for the cases in rules.json.
 
-tests/unit/base/test_name.c checks the same keys against yk_name_fold."""
+tests/unit/base/test_name.c checks the same keys against yk_name_fold, and test_box_id.c the same IDs."""
 
 import datetime
 import json
@@ -85,6 +85,12 @@ def test_the_page_and_the_server_give_the_same_answers(lab: Lab) -> None:
             admin.run("return arguments[0].map(foldName)", list(CASES["keys"])),
             list(CASES["keys"].values()),
             "the page's keys",
+        )
+        ids = CASES["generated_ids"]
+        equal(
+            admin.run("return arguments[0].map((id) => GENERATED_ID.test(id))", list(ids)),
+            list(ids.values()),
+            "the IDs that the page takes for generated",
         )
         equal(
             [[screen, source, server_objection(venue, screen, source)] for screen, source, _ in objections],

@@ -2,7 +2,7 @@
 
 const DAY_S = 86400;
 const NAMES_MAX = 8; // of one room in one sentence
-const GENERATED_ID = /^box-(?=[a-z]{0,7}\d)[0-9a-z]{8}\b/; // as in base/box_id.c
+const GENERATED_ID = /^box-(?=[a-z]{0,7}\d)[0-9a-hjkmnp-tv-z]{8}\b/; // see tests/browser/rules.json
 const HIDDEN_SOURCE = "A source of another room";
 
 // Hue, saturation, lightness. White text is readable on each, and neighbours differ. Red, amber and grey are for states.
