@@ -379,7 +379,7 @@ static void describe(const struct writer *writer, const struct yk_peer *peer)
     const struct yk_peer *source = yk_peers_find(&writer->site->peers, &verdict->node);
 
     /* A driver knows nothing of a tuner, and its text may be about a source that is missing. */
-    if (yk_fault_is(verdict->cause, YK_IS_OF_TUNER) || verdict->cause == YK_FAULT_CONTROL_BLOCKED ||
+    if (yk_fault_is(verdict->cause, YK_IS_OF_TUNER | YK_IS_UNMENTIONED) ||
         (verdict->switcher.size > 0 && peer->state == YK_STATE_PENDING)) {
         PUT(writer, "%s", yk_verdict_words(verdict)->detail);
         advise(writer, yk_verdict_remedy(verdict).text);
