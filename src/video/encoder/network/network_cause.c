@@ -225,6 +225,9 @@ bool yk_cause_fail_status(struct yk_failure *failure, const char *url, int statu
     } else if (status == 404 || status == 410) {
         cause = "not found";
         remedy = is_segment ? "check the server" : "check the path in the URL";
+    } else if (status == 503) {
+        cause = "the server or tuner is busy or unavailable";
+        remedy = "check that it has started, and that other viewers leave it a free connection";
     } else if (status == 429) {
         cause = "too many requests";
         remedy = "yoke waits up to 10 minutes between attempts; restart the source to try now";
