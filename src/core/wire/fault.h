@@ -55,7 +55,8 @@ enum yk_fault_class {
     YK_IS_OF_SETTING = 1 << 15,     /* a warning that the web UI shows on a screen's tile */
     YK_IS_OF_MODEL = 1 << 16,       /* one that lasts as long as the receiver or its mode does */
     YK_IS_OF_SWITCHER = 1 << 17,    /* a warning that explains the fault of a switcher's output */
-    YK_IS_URGENT = 1 << 18          /* others act on it, so a change is announced at once */
+    YK_IS_URGENT = 1 << 18,         /* others act on it, so a change is announced at once */
+    YK_IS_FOR_STAFF = 1 << 19       /* staff can follow its remedy */
 };
 
 struct yk_fault_info {
@@ -67,6 +68,8 @@ struct yk_fault_info {
     /* A row may leave these out. */
     unsigned is;         /* its classes */
     const char *offline; /* what its label reports as offline: "device", "source" or "keyboard" */
+    const char *staff_remedy;  /* what staff can do instead of `remedy` */
+    const char *stream_remedy; /* replaces a `box_remedy` that mentions web pages, for a camera */
     /* They make a warning a caution: there is nothing to watch, although nothing is broken. It is
      * amber in every view and result, and raises no alert. */
     const char *hint;    /* the remedy, short enough for a tile */

@@ -73,6 +73,10 @@ struct yk_node_verdict yk_verdict_make(enum yk_fault fault, const struct yk_id *
 void yk_verdict_add_switcher(struct yk_node_verdict *verdict, const struct yk_peer *node);
 /* The fault whose label, detail and remedy explain the verdict. Its code stays that of `fault`. */
 enum yk_fault yk_verdict_cause(const struct yk_node_verdict *verdict);
+/* The fault table's remedy for such a node, which does not name it. */
+const char *yk_verdict_general_remedy(const struct yk_node_verdict *verdict);
+/* The next step for somebody who can only switch screens and reach their cables. */
+const char *yk_verdict_staff_remedy(const struct yk_node_verdict *verdict);
 struct yk_remedy yk_verdict_remedy(const struct yk_node_verdict *verdict);
 /* True if that remedy takes the place of any other advice, which may need a shell. */
 bool yk_verdict_replaces_advice(const struct yk_node_verdict *verdict);

@@ -15,6 +15,15 @@ const offlineAdvice = () =>
 const reportText = ({ why, verdict }) => sentence((hasRole("operator") && why) || verdict.detail);
 
 /**
+ * The report and the next step. The server chooses one that this account can follow.
+ * @param {FaultyDevice} device
+ */
+const reportWithRemedy = (device) =>
+  hasRole("operator") && device.diagnosis?.remedy
+    ? reportText(device)
+    : `${reportText(device)} ${sentence(device.verdict.remedy)}`;
+
+/**
  * "transmitter at 10.0.5.21"
  * @param {FaultyDevice} appliance
  */
@@ -31,7 +40,7 @@ const droppedText = ({ diagnosis }) =>
     : "";
 
 /**
- * The cause of a device's own fault, or what to check.
+ * The cause of a device's own fault, and what to do.
  * @param {FaultyDevice} device
  */
 function adviceText(device) {
@@ -41,13 +50,13 @@ function adviceText(device) {
     return sentence(device.verdict.remedy);
   }
   if (code === "other-network") {
-    return cause;
+    return reportWithRemedy(device);
   }
   if (droppedText(device) && ["offline", "host-down"].includes(code)) {
     return droppedText(device);
   }
   if (!device.device) {
-    return ["offline", "host-down"].includes(code) ? offlineAdvice() : cause;
+    return ["offline", "host-down"].includes(code) ? offlineAdvice() : reportWithRemedy(device);
   }
   switch (code) {
     case "offline":
@@ -58,7 +67,7 @@ function adviceText(device) {
     case "no-signal":
       return `Check the input of the ${applianceText(device)}.`;
     default:
-      return cause.includes(device.device) ? cause : `${cause} Check the ${applianceText(device)}.`;
+      return cause.includes(device.device) ? reportWithRemedy(device) : `${cause} Check the ${applianceText(device)}.`;
   }
 }
 
@@ -76,12 +85,12 @@ function faultText(screen) {
   if (!faultOf(screen)) {
     return "";
   }
-  const { code, node, label } = screen.verdict;
+  const { code, node, label, remedy } = screen.verdict;
   if (screen.verdict.cause) {
     return deviceFaultText(screen);
   }
   const source = model.sources.get(screen.shows);
-  const sourceAdvice = source?.verdict ? adviceText(source) : reportText(screen);
+  const sourceAdvice = source?.verdict ? adviceText(source) : reportWithRemedy(screen);
   switch (code) {
     case "offline":
     case "host-down":
@@ -91,14 +100,16 @@ function faultText(screen) {
         ? `${label}${sinceText(screen)}. It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.`
         : deviceFaultText(screen);
     case "source-offline":
-      return screen.verdict.uncontrolled ? `${label}${sinceText(source)}. ${sourceAdvice}` : offlineText(screen.shows);
+      return screen.verdict.uncontrolled
+        ? `${label}${sinceText(source)}. ${sourceAdvice}`
+        : `${offlineText(screen.shows)} ${source?.verdict ? sourceAdvice : sentence(remedy)}`;
     case "source-failed":
       return `${screen.diagnosis?.offline ? offlineText(screen.shows) : sourceName(screen.shows) + " has failed."} ${sourceAdvice}`;
     case "no-stream":
-      return `${label}${sinceText(screen)}. The stream from ${sourceName(screen.shows)} is not reaching ${node === screen.id ? "this" : "any"} screen.`;
+      return `${label}${sinceText(screen)}. The stream from ${sourceName(screen.shows)} is not reaching ${node === screen.id ? "this" : "any"} screen. ${sentence(remedy)}`;
     default:
       return node === screen.id
         ? deviceFaultText(screen)
-        : `${label}${sinceText(screen)}. ${source?.device ? sourceAdvice : reportText(screen)}`;
+        : `${label}${sinceText(screen)}. ${source?.device ? sourceAdvice : reportWithRemedy(screen)}`;
   }
 }

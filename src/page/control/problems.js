@@ -42,7 +42,7 @@ function describeOutage({ key, id, own, affected }) {
   }
   const check =
     droppedText(own) ||
-    (own.box || own.verdict.code === "host-down"
+    (own.box || own.verdict.code === "host-down" || !hasRole("operator")
       ? sentence(own.verdict.remedy)
       : "Check that the host is on and connected, and that its agents are running.");
   const advice = isServerClockWrong() ? offlineAdvice() : check;

@@ -34,6 +34,7 @@ async function api(method, path, body, limitMs = CALL_LIMIT_MS, { keepalive = fa
     if (isSignedOut && path !== "/session") {
       server.databaseError = null;
       disconnect("signed-out");
+      return { error: "sign-in", text: "your session has ended; sign in, and try again" };
     }
     const answer = await response.json();
     return response.ok ? answer : withFieldLabel({ error: "server", text: response.statusText, retryAfter: response.headers.get("Retry-After"), ...answer });

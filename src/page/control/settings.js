@@ -8,7 +8,7 @@
  *   settings: Settings, asked_settings: Settings, display: string | null, off: string | null, showing: string | null, playing: string | null, tile: Tile | null,
  *   room: string | null, note: string | null, before: string | null, follows: string | null, removed?: boolean, discovering?: boolean, faults: string[],
  *   verdict: FaultyDevice["verdict"] | null, lock: {by: string, until: number} | null, desk?: Desk, desk_part?: boolean, no_tv?: boolean,
- *   warnings: {code: string, label: string, detail: string}[], caution?: Caution, diagnosis?: {offline?: string},
+ *   warnings: {code: string, label: string, detail: string, remedy: string}[], caution?: Caution, diagnosis?: {offline?: string},
  *   system?: string, tv?: {port: string, name: string | null, mode: string | null, modes: string[]}}} ScreenView
  * @typedef {{screen: string, source?: string | null, tile?: Tile, previous?: boolean, set?: Settings}} Line
  */
@@ -127,7 +127,7 @@ function settingSentences(screen) {
     screen.settings.mute && "Muted.",
     screen.settings.captions && "Captions are on.",
     screen.settings.message && `Has the ${messageText(screen.settings.message)}.`,
-    ...settingWarnings(screen).map(({ detail }) => sentence(detail)),
+    ...settingWarnings(screen).map(({ detail, remedy }) => `${sentence(detail)} ${sentence(remedy)}`),
     pending && `Not confirmed yet: ${pending}.`,
   ].filter(Boolean);
 }

@@ -147,6 +147,7 @@ function sentencesOf(screen) {
     wallSentence(screen),
     faultText(screen),
     screen.desk && deskWords(screen).text + ".",
+    screen.desk?.verdict && sentence(screen.desk.verdict.remedy),
     ...settingSentences(screen),
     lock && `Locked by ${lockText(lock)}${lock.reason ? ": " + nameText(lock.reason) : ""}.`,
   ].filter(Boolean).join(" ");

@@ -85,7 +85,7 @@ function deskCause(screen) {
   return {
     title: deskWords(screen).text,
     text: verdict
-      ? sentence(verdict.detail)
+      ? `${sentence(verdict.detail)} ${sentence(verdict.remedy)}`
       : "Switch this screen again. If that computer's USB port is locked, unlock it first.",
     link: node && { text: "Go to " + deviceName(node), href: deviceHref(node.id) },
   };

@@ -113,6 +113,34 @@ START_TEST(no_remedy_for_a_box_names_a_command_a_unit_or_a_path)
 }
 END_TEST
 
+START_TEST(staff_can_follow_the_remedy_of_every_fault)
+{
+    for (enum yk_fault fault = YK_FAULT_NONE + 1; fault < YK_FAULT_END; fault++) {
+        const struct yk_node_verdict verdict =
+            yk_verdict_make(fault, &(struct yk_id){}, YK_ROLE_PRODUCER);
+        const char *remedy = yk_verdict_staff_remedy(&verdict);
+
+        expect_no_shell(remedy);
+        ck_assert_msg(remedy[0] != '\0' && strstr(remedy, " log") == nullptr &&
+                          strstr(remedy, "Devices") == nullptr,
+                      "%s", remedy);
+    }
+    open_boxes();
+    CALL("root PUT /accounts/anna {'role':'staff'}", "ok");
+    report(BOX, YK_FAULT_PROCESS_FAILED, "it has crashed");
+
+    const json_t *screens = trace_get("anna GET /state", "screens");
+    size_t asking = 0;
+
+    for (size_t i = 0; i < json_array_size(screens); i++) {
+        asking += yk_text_is(part_of(json_array_get(screens, i), "verdict", "remedy"),
+                             "if this persists, ask an admin to check it");
+    }
+    ck_assert_uint_eq(asking, 1);
+    MENTIONS(part_of(view_of("screens", BOX), "verdict", "remedy"), "read its log");
+}
+END_TEST
+
 START_TEST(a_remedy_that_erases_uploads_says_to_download_them_first)
 {
     const enum yk_fault faults[] = {YK_FAULT_DUPLICATE_ID, YK_FAULT_SHARED_GROUP,
@@ -182,6 +210,26 @@ START_TEST(a_page_with_a_login_form_is_not_called_a_camera)
     MENTIONS(part_of(view_of("sources", MENU), "diagnosis", "remedy"), "Show as is");
     report(MENU, YK_FAULT_LOGIN_REFUSED, "rtsp://a: refused; correct it");
     MENTIONS(part_of(view_of("sources", MENU), "verdict", "remedy"), "correct the login");
+}
+END_TEST
+
+START_TEST(a_camera_gets_no_advice_for_web_pages)
+{
+    open_boxes();
+    json_object_set_new(json_object_get(bar.disk, "records"), "box_nodes",
+                        json_pack("{s:{s:s, s:s}}", MENU, "box", BOX, "type", "stream"));
+    bar_control(true);
+    pass(SETTLED);
+    report(MENU, YK_FAULT_SERVER_ERROR, "rtsp://a: it has failed; check the path in the URL");
+
+    const char *const remedies[] = {part_of(view_of("sources", MENU), "diagnosis", "remedy"),
+                                    part_of(view_of("sources", MENU), "verdict", "remedy"),
+                                    alert_remedy()};
+
+    for (size_t i = 0; i < sizeof remedies / sizeof *remedies; i++) {
+        MENTIONS(remedies[i], yk_fault_info(YK_FAULT_SERVER_ERROR)->stream_remedy);
+        ck_assert_ptr_null(strstr(remedies[i], "web page"));
+    }
 }
 END_TEST
 
@@ -292,10 +340,12 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {no_remedy_for_a_box_names_a_command_a_unit_or_a_path,
+                                  staff_can_follow_the_remedy_of_every_fault,
                                   a_remedy_that_erases_uploads_says_to_download_them_first,
                                   views_and_alerts_replace_the_advice_of_a_node_on_a_box,
                                   a_node_on_another_host_keeps_its_advice,
                                   a_page_with_a_login_form_is_not_called_a_camera,
+                                  a_camera_gets_no_advice_for_web_pages,
                                   an_offline_box_needs_no_shell,
                                   a_new_warning_is_shown_but_is_no_problem,
                                   a_reduced_picture_raises_no_alert,

@@ -6,6 +6,7 @@
 #include "control/core/model/device_status.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/outages.h"
+#include "control/core/model/verdicts.h"
 #include "diagnosis/location.h"
 
 #define NAMES_MAX 8      /* in a sentence; the members have all */
@@ -77,7 +78,7 @@ static struct common find_common(const struct yk_control *control,
         const struct yk_alert_finding *found = &report->members[i]->found;
         const char *code = yk_fault_info(found->fault)->code;
         const char *detail = yk_fault_info(found->cause)->detail;
-        const char *remedy = yk_remedy_choose(found->cause, on_box != NULL);
+        const char *remedy = yk_general_remedy(control, found->cause, on_box);
         const char *host = found->is_offline && !yk_fault_is(found->fault, YK_IS_CUT_OFF)
                                ? yk_host_of(control, yk_problem_key(report->members[i]))
                                : NULL;

@@ -116,8 +116,7 @@ static json_t *view_desk(const struct yk_rights *rights, const struct yk_device 
         is_usb && is_elsewhere(desk, screen) ? "elsewhere" : yk_desk_state_name(desk->state),
         "computer", visible(rights, desk->state == YK_DESK_CONNECTED ? desk->computer.text : NULL),
         "holder", visible(rights, desk->state == YK_DESK_WATCHING ? desk->holder.text : NULL),
-        "verdict",
-        desk->state == YK_DESK_FAULT ? yk_verdict_value(rights->control, desk->verdict) : NULL);
+        "verdict", desk->state == YK_DESK_FAULT ? yk_verdict_view(rights, desk->verdict) : NULL);
 }
 
 void yk_link_view(const struct yk_rights *rights, const struct yk_device *device, json_t *view)

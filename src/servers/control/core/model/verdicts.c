@@ -32,6 +32,25 @@ json_t *yk_verdict_value(const struct yk_control *control, struct yk_node_verdic
     return view;
 }
 
+json_t *yk_verdict_view(const struct yk_rights *rights, struct yk_node_verdict verdict)
+{
+    json_t *view = yk_verdict_value(rights->control, verdict);
+
+    if (verdict.fault != YK_FAULT_NONE && rights->rank < YK_RANK_OPERATOR) {
+        json_object_set_new(view, "remedy", json_string(yk_verdict_staff_remedy(&verdict)));
+    }
+    return view;
+}
+
+const char *yk_general_remedy(const struct yk_control *control, enum yk_fault fault,
+                              const char *node)
+{
+    struct yk_node_verdict verdict = {.fault = fault, .node = yk_id_from(node)};
+
+    yk_control_locate(control, &verdict);
+    return yk_verdict_general_remedy(&verdict);
+}
+
 void yk_add_caution(json_t *view, enum yk_fault caution)
 {
     if (caution != YK_FAULT_NONE) {
@@ -54,7 +73,7 @@ json_t *yk_fault_text(const struct yk_control *control, const struct yk_peer *pe
                       enum yk_fault fault)
 {
     const char *id = peer->entry.id.text;
-    const char *general = yk_remedy_choose(fault, yk_box_of(control, id) != NULL);
+    const char *general = yk_general_remedy(control, fault, id);
 
     return json_sprintf("%s; %s", yk_fault_info(fault)->detail,
                         yk_remedy_fill(general, id, yk_is_appliance(&peer->traits)).text);

@@ -2,11 +2,16 @@
  * It implements yk_control_locate. */
 #pragma once
 
-#include "control/core/model/state.h"
+#include "control/core/model/rights.h"
 #include "diagnosis/condition.h"
 
 /* JSON null when healthy. */
 json_t *yk_verdict_value(const struct yk_control *control, struct yk_node_verdict verdict);
+/* The same with a remedy that this account can follow. */
+json_t *yk_verdict_view(const struct yk_rights *rights, struct yk_node_verdict verdict);
+/* The fault table's remedy where this node runs. With nullptr, that for a shell. */
+const char *yk_general_remedy(const struct yk_control *control, enum yk_fault fault,
+                              const char *node);
 /* Sets the member "caution", unless that is YK_FAULT_NONE. */
 void yk_add_caution(json_t *view, enum yk_fault caution);
 /* What its label reports as offline; see struct yk_fault_info. */
