@@ -43,10 +43,24 @@ static void open_without_webhook(void)
     trace_restart();
 }
 
-static void flap(const char *id, int times, yk_time down, yk_time up)
+static void restart(const char *id, int times, yk_time down, yk_time up)
 {
     for (int i = 0; i < times; i++) {
         bar_stop(id);
+        pass(down);
+        bar_power(id, true);
+        pass(up);
+    }
+}
+
+/* Cuts the node's power. `down` counts from its timeout. */
+static void flap(const char *id, int times, yk_time down, yk_time up)
+{
+    for (int i = 0; i < times; i++) {
+        bar_power(id, false);
+        while (yk_device_is_live(bar.control, yk_device_find(bar.control, id))) {
+            pass(YK_SECOND);
+        }
         pass(down);
         bar_power(id, true);
         pass(up);
@@ -64,7 +78,7 @@ static void warn(const char *what, const char *text)
 START_TEST(an_outage_is_one_entry_with_every_screen_that_it_affected)
 {
     open_without_webhook();
-    flap("sat", 1, 5 * YK_SECOND, SETTLED);
+    restart("sat", 1, 5 * YK_SECOND, SETTLED);
     bar.now += 700 * YK_SECOND;
     pass(SETTLED);
     ENTRIES("root", "");
@@ -246,13 +260,13 @@ END_TEST
 START_TEST(brief_failures_add_up_to_one_alert_and_one_entry)
 {
     open_site();
-    flap("sat", 2, 4 * YK_SECOND, 25 * YK_SECOND);
+    flap("sat", 2, 4 * YK_SECOND, 25 * YK_SECOND - YK_PEER_TIMEOUT);
     POSTED("");
-    flap("sat", 6, 4 * YK_SECOND, 25 * YK_SECOND);
+    flap("sat", 6, 4 * YK_SECOND, 25 * YK_SECOND - YK_PEER_TIMEOUT);
     POSTED("problem offline sat / tv-1 tv-2 tv-10");
     MENTIONS(last_text(), "source Satellite: offline; it keeps failing (3 times); affects 3");
     ENTRIES("root", "offline sat / tv-1 tv-2 tv-10 open");
-    pass(30 * YK_SECOND);
+    pass(YK_PEER_TIMEOUT + 30 * YK_SECOND);
     POSTED("resolved offline sat / tv-1 tv-2 tv-10");
     ENTRIES("root", "offline sat / tv-1 tv-2 tv-10 ended");
     ABOUT("duration", 7 * 29 + 4);
@@ -268,6 +282,20 @@ START_TEST(a_returning_source_is_no_failure_of_its_screens)
     flap("sat", 40, 2 * YK_SECOND, 2 * YK_SECOND);
     POSTED("problem offline sat / tv-1 tv-2 tv-10");
     ENTRIES("root", "offline sat / tv-1 tv-2 tv-10 open");
+}
+END_TEST
+
+START_TEST(a_deliberate_restart_is_no_part_of_a_later_outage)
+{
+    open_site();
+    restart("tv-1", 2, 2 * YK_SECOND, MINUTE);
+    power_tvs(false);
+    pass(LOGGED);
+    ENTRIES("root", "host-down tv-1 tv-2 tv-10 / tv-1 tv-2 tv-10 open");
+    ck_assert_double_eq(number("failures"), 1);
+    ck_assert_double_ge(number("began"), (double)yk_control_wall_ms(bar.control) / 1000 - 30);
+    POSTED("problem host-down tv-1 tv-2 tv-10 / tv-1 tv-2 tv-10");
+    ck_assert_ptr_null(strstr(last_text(), "keeps failing"));
 }
 END_TEST
 
@@ -357,7 +385,7 @@ END_TEST
 START_TEST(a_fault_that_flaps_between_minor_and_major_alerts_once)
 {
     open_with_minor_alert();
-    flap("tv-1", 6, 15 * YK_SECOND, 5 * YK_SECOND);
+    restart("tv-1", 6, 15 * YK_SECOND, 5 * YK_SECOND);
     POSTED("problem offline tv-1 / tv-1");
     open_site();
     bar_stop("tv-1");
@@ -568,7 +596,7 @@ START_TEST(a_silenced_device_alerts_only_if_it_outlasts_the_silence)
     CALL("root PUT /silences/satellite {'minutes':2,'reason':'new dish'}", "ok");
     ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "summary"),
                      "silenced for 2 min: source Satellite (new dish)");
-    flap("sat", 1, 20 * YK_SECOND, 20 * YK_SECOND);
+    restart("sat", 1, 20 * YK_SECOND, 20 * YK_SECOND);
     trace_restart();
     bar_stop("sat");
     bar_stop("pc");
@@ -623,6 +651,7 @@ int main(void)
         problems_give_way_to_switches_while_nothing_can_be_saved,
         brief_failures_add_up_to_one_alert_and_one_entry,
         a_returning_source_is_no_failure_of_its_screens,
+        a_deliberate_restart_is_no_part_of_a_later_outage,
         normal_actions_raise_and_log_nothing,
         a_silenced_minor_fault_hides_no_outage_also_across_a_restart,
         a_minor_fault_joins_the_one_alert_of_its_dead_host,

@@ -52,6 +52,9 @@ static void note_verdict(struct yk_control *control, struct yk_tracker *tracker,
 
     /* The node's own verdict is more exact than what its screens conclude. */
     if (yk_id_equal(&verdict->node, &device->entry.id)) {
+        const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &verdict->node);
+
+        finding->is_stopped = peer != nullptr && peer->presence == YK_PRESENCE_GONE;
         finding->is_offline =
             !yk_device_is_live(control, device) && !yk_fault_is(verdict->fault, YK_IS_OF_HOST);
         set_cause(finding, device, verdict);

@@ -159,6 +159,8 @@ static void begin_failure(struct yk_tracked *problem, yk_time now)
 {
     bool is_new = problem->state != YK_PROBLEM_EXCUSED; /* otherwise the same failure goes on */
 
+    problem->is_restart = is_new && problem->found.is_stopped;
+    memcpy(problem->earlier_tallies, problem->tallies, sizeof problem->tallies);
     if (is_new && problem->failures++ > 0 &&
         problem->failed_at > problem->recovered_at + problem->longest_gap) {
         problem->longest_gap = problem->failed_at - problem->recovered_at;
@@ -170,6 +172,19 @@ static void begin_failure(struct yk_tracked *problem, yk_time now)
         tally->failures += is_new || tally->failures == 0;
     }
     add_downtime(problem, now - problem->failed_at);
+}
+
+/* A node restarts for each change of its settings. That is no failure, unless it takes long enough
+ * to be reported. */
+static void forgive_restart(struct yk_tracked *problem)
+{
+    if (problem->is_restart && !problem->is_reported[YK_OUTLET_LOG] &&
+        !problem->is_reported[YK_OUTLET_ALERTS]) {
+        assert(problem->failures > 0);
+        problem->failures--;
+        memcpy(problem->tallies, problem->earlier_tallies, sizeof problem->tallies);
+    }
+    problem->is_restart = false;
 }
 
 static void advance(const struct yk_tracker *tracker, struct yk_tracked *problem, yk_time now)
@@ -189,6 +204,7 @@ static void advance(const struct yk_tracker *tracker, struct yk_tracked *problem
         begin_failure(problem, now);
     } else if (is_unrepaired(problem->state) && !is_unrepaired(next)) {
         problem->recovered_at = now;
+        forgive_restart(problem);
     }
     problem->state = next;
     problem->busy_at = problem->found.is_idle ? problem->busy_at : now;

@@ -35,6 +35,7 @@ struct yk_alert_finding {
     enum yk_fault fault;
     enum yk_fault cause; /* see yk_verdict_cause */
     bool is_offline;     /* and its host may be too */
+    bool is_stopped;     /* it is offline because it was shut down in order */
     bool is_shown;       /* a screen is paired with it, even one that is off */
     bool is_idle;        /* an unneeded input without a signal, which is no fault for alerts */
 
@@ -64,8 +65,10 @@ struct yk_tracked {
     yk_time longest_gap; /* between two of them */
     bool was_unneeded;   /* in the previous survey */
     bool awaits_stream;  /* a source that was silent, and that no screen has received since */
+    bool is_restart;     /* its last failure began with an orderly shutdown */
     bool is_silenced;
     struct yk_alert_tally tallies[YK_OUTLETS];
+    struct yk_alert_tally earlier_tallies[YK_OUTLETS]; /* before its last failure */
     bool is_reported[YK_OUTLETS]; /* it is a member of an open report; see reports.h */
 };
 
