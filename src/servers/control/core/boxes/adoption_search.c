@@ -6,6 +6,10 @@
 
 #define LISTED_MAX 8 /* addresses in a message */
 
+/* The box that has refused the code may be another one. */
+#define WRONG_CODE_REMEDY \
+    "check the code on the box's TV. If it is right, your box may be off or not connected"
+
 _Static_assert(YK_BOX_PORT == 9757, "a remedy states the port");
 
 /* If no box accepts the code, the first outcome in this table that occurred is reported. */
@@ -14,8 +18,7 @@ static const struct explanation {
     const char *reason, *event, *remedy;
 } explanations[] = {
     {YK_BOX_REFUSED, "refused", "reported an error", "correct that, then repeat the adoption"},
-    {YK_BOX_WRONG_SECRET, "wrong-code", "does not accept the code",
-     "check the code on the box's TV"},
+    {YK_BOX_WRONG_SECRET, "wrong-code", "does not accept the code", WRONG_CODE_REMEDY},
     {YK_BOX_UNPROVEN, "unproven", "was sent nothing",
      "check that this is the address on the box's TV, and that no other device uses it"},
     {YK_BOX_INTERRUPTED, "interrupted", "stopped responding",
@@ -118,11 +121,11 @@ static bool refuse_unaccepted(const struct yk_box_job *job, const struct yk_box_
     }
     failure->text[0] = 0;
     yk_append(failure->text, sizeof failure->text, "",
-              "no waiting box accepts the code; check the code on the box's TV");
+              "no waiting box accepts the code; " WRONG_CODE_REMEDY);
     for (size_t i = 0; i < job->count && listed < LISTED_MAX; i++) {
         if (peers[i].outcome != YK_BOX_WRONG_SECRET) {
             yk_append(failure->text, sizeof failure->text,
-                      listed++ == 0 ? "; it could not be tried on " : ", ", "%s",
+                      listed++ == 0 ? "; the code could not be tried on " : ", ", "%s",
                       job->addresses[i]);
         }
     }
