@@ -179,6 +179,7 @@ def test_a_backup_of_0_3_0_needs_consent_without_boxes_and_resumes_nothing(lab):
         lab,
         RECORDED.read_bytes(),
         """UPDATE records SET value = json_set(value, '$.from_ms', 1) WHERE kind = 'schedules';
+        INSERT INTO records (kind, key, value) VALUES ('boxes', 'box-00000002', '{"adopted":true}');
         UPDATE records SET value = json_set(value, '$.asked',
             json('{"counter":9,"author":"x","position":["sat"],"until_ms":9000000000000}'))
         WHERE kind = 'devices' AND key = 'left'""",
