@@ -12,6 +12,13 @@ from networks import keep
 from venue import SIZES, Venue
 
 NAME = "<b>Patio</b>"
+LOSE_NEXT_ANSWER = """const send = fetch;
+window.fetch = async (url, options) => {
+  const response = await send(url, options);
+  if (options?.method !== "PUT") return response;
+  window.fetch = send;
+  throw new TypeError("the connection was lost");
+}"""
 
 
 def take_link(lab, admin, box):
@@ -56,6 +63,10 @@ def test_an_admin_adds_renews_and_removes_a_browser_screen(lab):
         admin.wait_text(field("power"), "None PJLink")  # no HDMI-CEC
         admin.keys("Escape")
         admin.activate("Renew link")
+        admin.run(LOSE_NEXT_ANSWER)
+        admin.press(SUBMIT)
+        admin.wait_text("dialog[open]", "The server is not responding. The old link may no longer work, so try again")
+        keep(admin, "screen-link-lost")
         admin.press(SUBMIT)
         true(take_link(lab, admin, box) != first, "the renewed link is new")
         admin.does("More actions for this device", "Remove", SUBMIT, answer=f"Done Removed Bar {NAME}")

@@ -25,6 +25,17 @@ function qrPicture(text, label) {
 }
 
 /**
+ * Adds a warning if the request for a new link may have succeeded although its answer was lost.
+ * @template {FormAnswer & {reason?: string}} Answer
+ * @param {Answer} answer
+ * @returns {Answer}
+ */
+function warnOfLostLink(answer) {
+  const text = `${sentence(answer.text ?? "")} The old link may no longer work, so try again to get a new one`;
+  return answer.error === "no-answer" || answer.reason === "interrupted" ? { ...answer, text } : answer;
+}
+
+/**
  * A link's QR code, its text and a button that copies it.
  * @type {(text: HTMLElement, label: string) => Element[]}
  */

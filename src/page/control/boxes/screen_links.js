@@ -36,7 +36,7 @@ const screenLinks = {
         if (!answer.error) {
           this.show(name, answer.link);
         }
-        return answer;
+        return warnOfLostLink(answer);
       },
       "danger",
     );
