@@ -45,8 +45,8 @@ function lostKeysText() {
   }
   if (lost.done_ms) {
     return (
-      `All keys were replaced on ${formatTime(lost.done_ms / 1000, { dateStyle: "medium" })}. Download a new backup, and give every account a new password or sign-in link. ` +
-      "Change the mail password, the webhook, the heartbeat's URL and the lost box's camera passwords. On tablets, remove its certificate authority."
+      `All keys were replaced on ${formatTime(lost.done_ms / 1000, { dateStyle: "medium" })}. Make a new recovery code, and then download a new backup. Give every account a new password or sign-in link. ` +
+      "Change the mail password, the webhook, the heartbeat's URL, and the logins of cameras, web pages and projectors on all boxes. On tablets, remove the lost box's certificate authority."
     );
   }
   return rotation?.state === "running"
