@@ -381,7 +381,7 @@ def test_it_continues_after_power_cuts_and_on_a_second_replacement(lab):
 
     site.adopt(third, name="Spare")  # Replace also works between adopted boxes
     site.call("PUT", f"/screens/{third.id}", {"replaces": spare.id})
-    equal(site.settled(third), {**expected, "Door": ("restored", None)}, "the second replacement")
+    equal(site.settled(third), expected, "the second replacement")
     site.set_up(third, token, url=f"{CAMERA}/0123456789abcdef")
     site.settled(third)
     equal(site.call("GET", "/salvos/Open")["lines"], [{"screen": third.id, "source": heir(token, third)}], "the preset")

@@ -165,8 +165,8 @@ function noteBar(note) {
     return [];
   }
   if (note.what !== "lock-ended") {
-    // Without a network or with a wrong clock, every device appears offline.
-    const isUrgent = ["network", "clock", "box-clock"].includes(note.what) && !frame.read.has(note.what);
+    // Without a network or with a wrong clock, every device appears offline. Only an admin can deal with a second server.
+    const isUrgent = ["network", "clock", "box-clock", ...(model.me && isAdmin() ? ["old-box"] : [])].includes(note.what) && !frame.read.has(note.what);
     const remedies = ["clock", "box-clock", "clock-jump"].includes(note.what) ? clockActions() : repairActions(note);
     return { text: sentence(note.text), isUrgent, actions: { ...remedies, ...(isUrgent && { Close: () => frame.read.add(note.what) }) } };
   }

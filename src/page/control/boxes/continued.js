@@ -4,6 +4,21 @@ const CONTINUED_ADVICE_MS = 7 * 24 * 3600 * 1000;
 
 /** @typedef {{time_ms: number, backup_ms: number, box: string, old_box: string | null}} Continued */
 
+/**
+ * A former first box still has a control server, but the site now runs on the box that has continued it.
+ * @type {(box: string, image: BoxImage) => boolean}
+ */
+const runsThisSite = (box, image) => image.has_control && (model.boxes?.continued?.box ?? box) === box;
+
+/**
+ * A former box has the name of its replacement, so only the address tells them apart.
+ * @param {string} box
+ */
+function boxPlaceText(box) {
+  const address = adoptedBoxes().find(({ id }) => id === box)?.address ?? findDevice(box)?.host;
+  return address ? `${screenName(box)} at ${plain(address)}` : screenName(box);
+}
+
 function onlyOfflineBox() {
   const offline = adoptedBoxes().filter(({ id }) => model.screens.get(id)?.replaceable);
   return offline.length === 1 ? offline[0].id : "";

@@ -36,8 +36,7 @@
     view.search.input.addEventListener("input", uncoverList);
     view.naming = button("", () => setNaming(!view.isNaming), "raised");
     view.add = addMenu();
-    view.waiting = waitingBanner();
-    view.replacement = boxReplacement.banner();
+    view.banners = [...boxReplacement.banners(), waitingBanner()];
     view.tools = [
       { may: maySetUp, element: button("Edit names and numbers", () => setNaming(true)) },
       { may: () => true, element: button("Identify all screens", () => identify([])) },
@@ -59,8 +58,7 @@
     nest(
       root,
       nest(make("div", "card device-card"), view.filters, view.empty, deviceList.build(), deviceNaming.build()),
-      view.replacement.root,
-      view.waiting.root,
+      ...view.banners.map((/** @type {{root: HTMLElement}} */ banner) => banner.root),
       devicePanel.build(),
     );
   }
@@ -72,8 +70,7 @@
     setText(view.naming, view.isNaming ? "Done" : "Name " + count(unnamed, "device"));
     setHidden(view.naming, !view.isNaming && (unnamed === 0 || !maySetUp() || PHONE.matches));
     view.add.render();
-    view.waiting.render();
-    view.replacement.render();
+    view.banners.forEach((/** @type {{render: () => void}} */ banner) => banner.render());
     for (const { may, element } of view.tools) {
       setHidden(element, !may());
       setUsable(element, mayOperate());

@@ -5,7 +5,8 @@
  *
  *   box_nodes  ID: box, type (as the box lists it), deleted (by whom, until its device is removed),
  *              export (to make it again), computers (that a desk's box has yet to be told),
- *              lacks_playlist (its box has lost the one in the export) */
+ *              lacks_playlist (its box has lost the one in the export),
+ *              lacks (a secret field that a replacement could not restore) */
 #pragma once
 
 #include "control/core/model/boxes.h"

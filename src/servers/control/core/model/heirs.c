@@ -68,13 +68,41 @@ void yk_heir_set(struct yk_control *control, struct yk_heir *heir, enum yk_heir_
     yk_record_save(control, YK_HEIRS, heir->former);
 }
 
-static void note_added(struct yk_control *control, const char *former, const json_t *result)
+static void set_lacking(struct yk_control *control, const char *node, const char *field)
 {
+    json_t *record = yk_record(control, YK_BOX_NODES, node);
+
+    if (record != nullptr && field != nullptr) {
+        json_object_set_new(record, "lacks", json_string(field));
+        yk_record_save(control, YK_BOX_NODES, node);
+    } else if (json_object_del(record, "lacks") == 0) {
+        yk_record_save(control, YK_BOX_NODES, node);
+    }
+}
+
+/* A node's export does not show that the node itself was restored without a secret. */
+static const char *inherited_need(const struct yk_control *control, const struct yk_heir *heir)
+{
+    return yk_text_is(heir->id, heir->box)
+               ? heir->needs
+               : yk_text_of(yk_record(control, YK_BOX_NODES, heir->former), "lacks");
+}
+
+static void note_added(struct yk_control *control, const json_t *arguments, const json_t *result)
+{
+    const char *former = yk_text_of(arguments, "node");
     struct yk_id video = yk_id_from(former), input = yk_input_id(&video);
     struct yk_heir heir;
 
     if (yk_heir_read(&heir, control, former) && heir.state != YK_HEIR_RESTORED) {
-        heir.needs = yk_text_of(result, "needs");
+        const char *needs = yk_text_of(result, "needs");
+
+        if (needs == nullptr && json_object_get(arguments, "settings") == nullptr) {
+            needs = inherited_need(control, &heir);
+        }
+        heir.needs = needs;
+        /* The owner can correct a link in the browser, which the server does not notice. */
+        set_lacking(control, heir.id, yk_text_is(needs, "renew_link") ? nullptr : needs);
         yk_heir_set(control, &heir,
                     yk_text_is(heir.id, heir.box) ? YK_HEIR_RESTORED : YK_HEIR_ADDED, NULL);
     }
@@ -82,6 +110,12 @@ static void note_added(struct yk_control *control, const char *former, const jso
     if (yk_heir_read(&heir, control, input.text) && heir.state == YK_HEIR_FAILED) {
         yk_heir_set(control, &heir, YK_HEIR_QUEUED, NULL);
     }
+}
+
+static bool supplies(const struct yk_box_request *request, const char *field)
+{
+    return yk_text_is(yk_text_of(request->arguments, "node"), request->box) ||
+           json_object_get(request->arguments, "url") || json_object_get(request->arguments, field);
 }
 
 void yk_heirs_note(struct yk_control *control, const struct yk_box_request *request,
@@ -92,15 +126,28 @@ void yk_heirs_note(struct yk_control *control, const struct yk_box_request *requ
     struct yk_heir heir = {0};
 
     if (request->verb == YK_BOX_RECREATE) {
-        note_added(control, node, result);
+        note_added(control, request->arguments, result);
+    }
+    if (request->verb == YK_BOX_CHANGE &&
+        supplies(request, yk_text_of(yk_record(control, YK_BOX_NODES, node), "lacks"))) {
+        set_lacking(control, node, nullptr);
     }
     while (request->verb == YK_BOX_CHANGE && yk_heir_next(&heir, control, request->box)) {
-        if (yk_text_is(heir.id, node) && (is_screen || json_object_get(request->arguments, "url") ||
-                                          json_object_get(request->arguments, heir.needs))) {
+        if (yk_text_is(heir.id, node) && supplies(request, heir.needs)) {
             heir.needs = NULL;
             yk_heir_set(control, &heir, is_screen ? YK_HEIR_RESTORED : heir.state, NULL);
         }
     }
+}
+
+/* The old box of an heir, if its screen is online again. It is adopted only for such heirs. */
+static const char *returned_box(const struct yk_control *control, const struct yk_heir *heir)
+{
+    const char *box = yk_box_of(control, heir->former);
+    const struct yk_device *screen = yk_device_find(control, box);
+    bool holds_box = heir->state != YK_HEIR_RESTORED && !yk_text_is(heir->id, heir->box);
+
+    return holds_box && screen != nullptr && yk_device_is_live(control, screen) ? box : nullptr;
 }
 
 json_t *yk_heirs_summary(const struct yk_control *control)
@@ -121,6 +168,8 @@ json_t *yk_heirs_summary(const struct yk_control *control)
             json_array_append(list, counts);
         }
         json_object_set_new(counts, member, json_integer(yk_integer_of(counts, member) + 1));
+        json_object_update_new(counts,
+                               json_pack("{s:s*}", "returned", returned_box(control, &heir)));
     }
     json_decref(boxes);
     return list;

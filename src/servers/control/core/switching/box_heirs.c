@@ -34,8 +34,10 @@ static void put_heir(struct yk_call *call, struct yk_heir heir, const char *box)
 
 static void put_screen_heir(struct yk_call *call, const char *old, const char *box)
 {
-    json_t *export = json_object_get(yk_record(call->control, YK_BOX_NODES, old), "export");
-    struct yk_heir heir = {.former = old, .type = "screen", .export = export};
+    const json_t *record = yk_record(call->control, YK_BOX_NODES, old);
+    json_t *export = json_object_get(record, "export");
+    struct yk_heir heir = {
+        .former = old, .type = "screen", .needs = yk_text_of(record, "lacks"), .export = export};
 
     if (export == NULL) { /* nobody knows whether it controlled its display */
         heir.state = YK_HEIR_RESTORED;
