@@ -3,6 +3,7 @@
 from box_host import FAKE_ENCODER, BoxHost
 from box_sources import add, field
 from case import equal, true
+from former_boxes import keep_both_sizes
 from image_host import NEW, OLD, Builder, ImageHost
 from lab import Lab
 from networks import keep
@@ -72,10 +73,10 @@ def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
         equal(admin.text(".toast[data-severity=good]"), None, "a green message")
         keep(admin, "update-not-newer")
         update_with(admin, lab, "yoke.img", bytes(1000))
-        admin.wait_text("dialog", "Boxes Attic Bar This is not an update")  # no state of the run before
+        admin.wait_text("dialog", f"Boxes Attic {OLD} Bar {OLD} This is not an update")  # no earlier state
         update_with(admin, lab, "cut.update", builder.build(features="yoke-web")[:-1])
         admin.wait_text(PROBLEM, "Stopped at Bar. The file has")
-        admin.wait_text("dialog", "Attic Not updated Bar Failed")
+        admin.wait_text("dialog", f"Attic {OLD} Not updated Bar {OLD} Failed")
 
         update_with(admin, lab, "yoke.update", builder.build())
         admin.wait_text(PROBLEM, "these web pages would stop working: Board")
@@ -86,15 +87,18 @@ def test_boxes_are_updated_in_turn_until_one_fails(lab: Lab) -> None:
             host.boot(version)
         admin.wait_text(PROBLEM, f"Stopped at Attic. The update to {NEW} did not start")
         admin.wait_text(".box-panel", "returned to its previous version")
+        admin.wait_text("dialog", f"Attic {OLD} (behind) Failed Bar {NEW} Updated")
         admin.audit("a failed update")
+        keep_both_sizes(admin, "update-behind")
         admin.press(SUBMIT)
         attic.install()
         attic.boot(NEW)
-        admin.wait_text("dialog", f"Attic Updated to {NEW} Bar Already has {NEW}")
+        admin.wait_text("dialog", f"Update finished Boxes Attic {NEW} Updated Bar {NEW} Up to date Done")
         admin.wait_answer("Done Updated 1 box")
-        admin.keys("Escape")
+        keep(admin, "update-finished")
+        admin.press("Done")
         admin.activate("Update")
-        admin.wait_text("dialog", "Boxes Attic Bar Cancel")
+        admin.wait_text("dialog", f"Boxes Attic {NEW} Bar {NEW} Cancel")
         admin.keys("Escape")
 
         admin.activate("Factory reset")

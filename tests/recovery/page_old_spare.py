@@ -51,6 +51,7 @@ def test_the_dialog_leads_to_the_update(lab):
 
         image.boot(NEW)
         admin.wait_answer("Done Updated 1 box")
+        admin.wait_text("dialog[open]", "Update finished")
         admin.keys("Escape")
         admin.wait_text(".heirs", "Test pattern Restored.")
         true("Update box" not in admin.text(".replacement[open]"), "the notice has gone")

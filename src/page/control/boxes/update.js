@@ -3,7 +3,7 @@
 /** @typedef {{version: string, built: string, state: "idle" | "installing" | "restarting" | "checking", problem: string | null, has_control: boolean, key_fingerprint?: string}} BoxImage */
 
 const boxUpdates = (() => {
-  /** @typedef {{box: string, chosen: HTMLInputElement, status: HTMLElement, image?: BoxImage}} Row */
+  /** @typedef {{box: string, chosen: HTMLInputElement, release: HTMLElement, status: HTMLElement, image?: BoxImage, version?: string}} Row */
 
   const POLL_MS = 2000;
   const MANIFEST_BYTES = 1024;
@@ -74,12 +74,12 @@ const boxUpdates = (() => {
   async function updateOne(row, file, version) {
     let answer = await awaitIdle(row);
     if (answer.error || natural(row.image.version, version) >= 0) {
-      setText(row.status, "Already has " + plain(row.image?.version ?? ""));
+      setText(row.status, "Up to date");
       return { ...answer, isUnchanged: true };
     }
     answer = await send(row, file);
     answer = answer.error ? answer : await awaitIdle(row);
-    setText(row.status, "Updated to " + version);
+    setText(row.status, "Updated");
     return answer.error || row.image.version === version
       ? answer
       : pageError(row.image.problem ?? "someone else has installed another update");
@@ -103,8 +103,9 @@ const boxUpdates = (() => {
     );
   }
 
-  /** @type {(rows: Row[], file: File, dropsPages: HTMLInputElement) => Promise<FormAnswer>} */
-  async function updateAll(rows, file, dropsPages) {
+  /** @type {(listed: Row[], file: File, dropsPages: HTMLInputElement) => Promise<FormAnswer>} */
+  async function updateAll(listed, file, dropsPages) {
+    const rows = listed.filter(({ chosen }) => chosen.checked);
     const manifest = await file
       .slice(0, MANIFEST_BYTES)
       .text()
@@ -136,9 +137,10 @@ const boxUpdates = (() => {
     let updated = 0;
     for (const row of rows
       .filter(({ image }) => image)
-      .sort((a, b) => Number(a.image.has_control) - Number(b.image.has_control))) {
+      .sort((a, b) => Number(runsThisSite(a.box, a.image)) - Number(runsThisSite(b.box, b.image)))) {
       const answer = await updateOne(row, file, version);
       boxPanel.reload();
+      renderReleases(listed);
       if (answer.error) {
         return stopAt(row, answer);
       }
@@ -151,7 +153,32 @@ const boxUpdates = (() => {
       return pageError("no box was updated, because " + cause);
     }
     say("Updated " + count(updated, "box", "boxes"), `The new version is ${version}.`, "good");
-    return { keepsOpen: true };
+    return {};
+  }
+
+  /**
+   * The version of an image ends with the time of its build. A Debian host has only a release.
+   * @param {Row[]} rows
+   */
+  function renderReleases(rows) {
+    const versions = rows.map(({ image, version }) => image?.version ?? version ?? "");
+    rows.forEach(({ release }, index) => {
+      const own = versions[index];
+      const isBehind = versions.some((other) => natural(other, own) > 0 && !other.startsWith(own + "-"));
+      setText(release, own && plain(own) + (isBehind ? " (behind)" : ""));
+      release.className = isBehind ? "amber" : "quiet";
+    });
+  }
+
+  /** @param {Row[]} rows */
+  function loadReleases(rows) {
+    rows
+      .filter(({ box }) => !isBoxOffline(box))
+      .forEach(async (row) => {
+        const { image, version } = await askBox("GET", row.box);
+        row.version = image?.version ?? version;
+        renderReleases(rows);
+      });
   }
 
   /** @param {string} [only] the box to choose, instead of all that are online */
@@ -166,14 +193,16 @@ const boxUpdates = (() => {
       .map(({ id }) => ({
         box: id,
         chosen: checkbox(only ? id === only : !isBoxOffline(id)),
+        release: make("span"),
         status: make("span", "quiet"),
       }));
     const resetStates = () => rows.forEach(({ box, status }) => setText(status, isBoxOffline(box) ? "Offline" : ""));
     resetStates();
+    loadReleases(rows);
     const list = checkGroup(
       "Boxes",
-      ...rows.map(({ box, chosen, status }) =>
-        nest(make("div", "box-update"), labelled(screenName(box), chosen), status),
+      ...rows.map(({ box, chosen, release, status }) =>
+        nest(make("div", "box-update"), labelled(screenName(box), chosen), release, status),
       ),
     );
     const hint = make(
@@ -190,15 +219,15 @@ const boxUpdates = (() => {
       async () => {
         [running, list.disabled, chooser.disabled] = [dialog, true, true];
         resetStates();
-        const answer = await updateAll(
-          rows.filter(({ chosen }) => chosen.checked),
-          chooser.files[0],
-          dropsPages,
-        );
+        const answer = await updateAll(rows, chooser.files[0], dropsPages);
         rows
           .filter(({ status }) => status.textContent === "Queued")
           .forEach(({ status }) => setText(status, "Not updated"));
         [running, list.disabled, chooser.disabled] = [null, false, false];
+        if (!answer.error && dialog.open) {
+          list.disabled = true;
+          setTimeout(openDialog, 0, "Update finished", [list]); // after this dialog has given the focus back
+        }
         return answer;
       },
     );
