@@ -48,8 +48,6 @@ def check_usb_ports(venue: Venue, admin: Person) -> None:
 
 def check_keypad(venue: Venue, admin: Person) -> None:
     admin.select()
-    # The check before has just pressed this source, and a second press so soon would be half of a double tap.
-    admin.wait("no double tap", lambda: admin.run("return performance.now() - selection.pressed.at > SOURCE_REPEAT_MS"))
     admin.press("#sources [data-source=sky]")
     for key in ("Channel", "2", "7"):
         admin.press(key)

@@ -1,10 +1,5 @@
-// press_guard.js - a control that has just appeared, moved or been uncovered ignores pointer presses.
-//
-// After the document changes, the positions of all controls are compared with the last survey. Surveys are
-// rare and never delay drawing: a press that comes before one measures only its own control.
-//
-// The class "fixed-cells" marks an area whose controls keep their size whatever they contain. A survey skips
-// them, unless the area has moved, has another size, or has changed outside its controls.
+// press_guard.js - a pointer's press counts, unless it is the second of a double click, or its control has just
+// changed its meaning. Keys and screen readers are not guarded.
 
 const PRESS_GUARD_MS = 400;
 
@@ -12,16 +7,11 @@ const PRESS_GUARD_MS = 400;
 const guardedAt = new WeakMap();
 
 /**
- * Guards an element and all that it contains, for a control that changes its meaning without moving.
+ * Guards an element and all that it contains. The guard itself sees a control appear, move or lose its cover.
  * @param {Element} element
  */
 function guardControl(element) {
   guardedAt.set(element, performance.now());
-}
-
-/** @param {Element | null} element */
-function releaseControl(element) {
-  guardedAt.delete(element);
 }
 
 /**
@@ -29,91 +19,46 @@ function releaseControl(element) {
  * @type {(target: Element, x: number, y: number, now?: number) => number}
  */
 const pressGuardDelay = (() => {
-  const SURVEY_DELAY_MS = 60;
-  const TOLERANCE_PX = 6;
-  const CONTROLS = "button, a[href], summary, label, input, select, textarea, [role=button], [role=grid] tr";
+  const SURVEY_DELAY_MS = 100;
+  const MOVE_PX = 6;
+  const DOUBLE_TAP_PX = 16;
+  const CONTROLS = "button, a[href], summary, label, input, select, textarea, [role=button]";
+  const PRESSED = `${CONTROLS}, [role=grid] :is(td, th)`;
+  const MEASURED = `${CONTROLS}, [role=grid] tr`; // a grid has too many cells
+  const FIELDS = "input:not([type=checkbox], [type=radio], [type=file]), select, textarea";
   const PAGE_COVERS = "dialog[open], .popup[open]"; // these take presses anywhere in the window
-  const FIXED_CELLS = ".fixed-cells";
   const WHOLE_WINDOW = new DOMRect(0, 0, 1e6, 1e6);
 
-  /** @typedef {{x: number, y: number, since: number}} Place */
+  /** @typedef {{controls: Map<Element, DOMRect>, covers: Map<Element, DOMRect>, until?: number, isScrolled?: boolean}} Layout */
 
-  /** @type {Map<Element, Place>} */
-  let places = new Map();
-  /** @type {Map<Element, DOMRect>} */
-  let covers = new Map();
-  /** @type {{area: DOMRect, since: number}[]} */
-  let uncovered = [];
-  /** @type {Map<Element, {shape: string, places: Map<Element, Place>}>} of the areas with fixed cells; a change empties `shape` */
-  const areas = new Map();
+  /** @type {Layout} */
+  let layout = { controls: new Map(), covers: new Map() };
+  /** @type {Layout[]} those at which a press may still be aimed */
+  let pastLayouts = [];
   let changedAt = 0;
   let surveyTimer = 0;
+  /** @type {{control: Element | null, x: number, y: number, at: number} | null} the last press that has counted */
+  let last = null;
   /** @type {{slider: HTMLInputElement | null, value: string} | null} the press that is being ignored */
   let ignored = null;
 
-  /**
-   * The position in the layout, which scrolling does not change.
-   * @param {HTMLElement | null} element
-   * @param {Map<Element, number[]>} known
-   * @returns {number[]}
-   */
-  function positionOf(element, known) {
-    if (element && !known.has(element)) {
-      const [x, y] = positionOf(/** @type {HTMLElement} */ (element.offsetParent), known);
-      known.set(element, [x + element.offsetLeft, y + element.offsetTop]);
-    }
-    return known.get(element) ?? [0, 0];
-  }
+  // ---- a change of meaning
 
-  /** @param {Element} control */
-  const lastPlaceOf = (control) => places.get(control) ?? areas.get(control.closest(FIXED_CELLS))?.places.get(control);
-
-  /**
-   * @param {HTMLElement} control
-   * @param {Map<Element, number[]>} known
-   * @returns {Place}
-   */
-  function placeOf(control, known) {
-    const [x, y] = positionOf(control, known);
-    const old = lastPlaceOf(control);
-    return old && Math.abs(old.x - x) <= TOLERANCE_PX && Math.abs(old.y - y) <= TOLERANCE_PX
-      ? old
-      : { x, y, since: changedAt };
-  }
-
-  /** @param {HTMLElement} element */
-  const isVisible = (element) => element.checkVisibility?.({ visibilityProperty: true }) ?? element.offsetWidth > 0;
-
-  /** @type {(selector: string, root?: ParentNode) => HTMLElement[]} */
-  const visible = (selector, root = document) =>
-    /** @type {HTMLElement[]} */ ([...root.querySelectorAll(selector)]).filter(isVisible);
-
-  function surveyCovers() {
-    const old = covers;
-    covers = new Map(
-      visible(PAGE_COVERS + ", .covers").map((cover) => [
-        cover,
-        cover.matches(PAGE_COVERS) ? WHOLE_WINDOW : cover.getBoundingClientRect(),
-      ]),
+  /** @param {string} selector */
+  const measure = (selector) =>
+    new Map(
+      /** @type {HTMLElement[]} */ ([...document.querySelectorAll(selector)])
+        .filter((element) => element.checkVisibility?.({ visibilityProperty: true }) ?? element.offsetWidth > 0)
+        .map((element) => [element, element.getBoundingClientRect()]),
     );
-    uncovered = uncovered
-      .filter(({ since }) => changedAt - since < PRESS_GUARD_MS)
-      .concat([...old].filter(([cover]) => !covers.has(cover)).map(([, area]) => ({ area, since: changedAt })));
-  }
 
   function survey() {
-    const known = new Map();
-    const placesOf = (/** @type {HTMLElement[]} */ controls) =>
-      new Map(controls.map((control) => [control, placeOf(control, known)]));
+    clearTimeout(surveyTimer);
     surveyTimer = 0;
-    for (const area of /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll(FIXED_CELLS))) {
-      const shape = String([isVisible(area), positionOf(area, known), area.scrollWidth, area.scrollHeight]);
-      if (areas.get(area)?.shape !== shape) {
-        areas.set(area, { shape, places: placesOf(visible(CONTROLS, area)) });
-      }
-    }
-    places = placesOf(visible(`:is(${CONTROLS}):not(${FIXED_CELLS} *)`));
-    surveyCovers();
+    pastLayouts = pastLayouts.filter(({ until }) => changedAt - until < PRESS_GUARD_MS);
+    pastLayouts.push({ ...layout, until: changedAt });
+    layout = { controls: measure(MEASURED), covers: measure(".covers") };
+    document.querySelectorAll(PAGE_COVERS).forEach((cover) => layout.covers.set(cover, WHOLE_WINDOW));
   }
 
   function noteChange() {
@@ -121,51 +66,65 @@ const pressGuardDelay = (() => {
     surveyTimer ||= setTimeout(survey, SURVEY_DELAY_MS);
   }
 
-  /** @param {Element} element */
-  function noteChangeAt(element) {
-    const area = areas.get(element.closest(FIXED_CELLS));
-    if (area) {
-      area.shape = "";
-    }
+  // People follow their own scrolling, so what it moves keeps its meaning.
+  function noteScroll() {
+    [layout, ...pastLayouts].forEach((one) => (one.isScrolled = true));
     noteChange();
   }
 
-  /** @param {MutationRecord[]} records */
-  function noteMutations(records) {
-    // A node that is no longer connected has a record of its removal too.
-    for (const { target, type, attributeName } of records.filter((record) => record.target.isConnected)) {
-      const element = /** @type {Element} */ (type === "characterData" ? target.parentElement : target);
-      const cell = element.closest(`${FIXED_CELLS} button`);
-      if (!cell || (cell === element && attributeName === "hidden")) {
-        noteChangeAt(element);
-      }
+  /**
+   * Whether the same press would have reached the control in an earlier layout.
+   * @type {(past: Layout, control: Element, x: number, y: number) => boolean}
+   */
+  function wasThere(past, control, x, y) {
+    const isHit = (/** @type {DOMRect} */ box) => x >= box.left && x <= box.right && y >= box.top && y <= box.bottom;
+    const [old, present] = [past, layout].map(({ controls }) => controls.get(control));
+    if ([...past.covers].some(([cover, box]) => !layout.covers.has(cover) && isHit(box))) {
+      return false;
     }
+    if (!old || !present) {
+      return !present;
+    }
+    return past.isScrolled || isHit(old) || Math.hypot(old.x - present.x, old.y - present.y) <= MOVE_PX;
   }
 
-  /** @type {typeof pressGuardDelay} */
-  function delayOf(target, x, y, now = performance.now()) {
-    const control = /** @type {HTMLElement} */ (target.closest(CONTROLS));
-    if (!control) {
-      return 0;
-    }
+  /** @type {(target: Element, x: number, y: number) => number} when the control got its meaning */
+  function meaningSince(target, x, y) {
     if (surveyTimer) {
-      surveyCovers();
+      survey();
     }
-    if (!surveyTimer && placeOf(control, new Map()) !== lastPlaceOf(control)) {
-      noteChangeAt(control); // it has moved without a change of the document, as when an image loads
-    }
-    const times = uncovered
-      .filter(({ area }) => x >= area.left && x <= area.right && y >= area.top && y <= area.bottom)
-      .map(({ since }) => since);
+    const control = target.closest(MEASURED);
+    const times = pastLayouts.filter((past) => !wasThere(past, control, x, y)).map(({ until }) => until);
     for (let element = target; element; element = element.parentElement) {
       times.push(guardedAt.get(element) ?? -Infinity);
     }
-    return Math.max(0, Math.max(placeOf(control, new Map()).since, ...times) + PRESS_GUARD_MS - now);
+    return Math.max(...times);
   }
 
-  /** @param {MouseEvent} event */
-  const isTooEarly = (event) =>
-    delayOf(/** @type {Element} */ (event.target), event.clientX, event.clientY, event.timeStamp) > 0;
+  // ---- a double click
+
+  /**
+   * Whether a press is where the last one was. Steppers, keypads and fields have a use for both.
+   * @type {(control: Element & {repeats?: boolean}, x: number, y: number) => boolean}
+   */
+  function isRepeat(control, x, y) {
+    if (control === last?.control) {
+      return !control.repeats && !control.matches(FIELDS);
+    }
+    return last !== null && Math.hypot(x - last.x, y - last.y) <= DOUBLE_TAP_PX;
+  }
+
+  // ---- presses
+
+  /** @type {typeof pressGuardDelay} */
+  function delayOf(target, x, y, now = performance.now()) {
+    const control = target.closest(PRESSED);
+    if (!control) {
+      return 0;
+    }
+    const since = Math.max(meaningSince(target, x, y), isRepeat(control, x, y) ? last.at : -Infinity);
+    return Math.max(0, since + PRESS_GUARD_MS - now);
+  }
 
   /** @param {Event} event */
   function swallow(event) {
@@ -173,44 +132,57 @@ const pressGuardDelay = (() => {
     event.stopImmediatePropagation();
   }
 
-  addEventListener(
-    "pointerdown",
-    (event) => {
-      const slider = /** @type {HTMLInputElement} */ (
-        /** @type {Element} */ (event.target).closest("input[type=range]")
-      );
-      ignored = isTooEarly(event) ? { slider, value: slider?.value } : null;
-      if (ignored) {
-        event.stopImmediatePropagation();
-      }
-    },
-    true,
-  );
-  addEventListener("mousedown", (event) => ignored && swallow(event), true);
-  // A key or a screen reader clicks with a detail of 0. A finger's click goes to whatever is there when it lifts.
-  addEventListener("click", (event) => event.detail > 0 && (ignored || isTooEarly(event)) && swallow(event), true);
-  addEventListener(
-    "keydown",
-    () => {
-      ignored = null;
-    },
-    true,
-  );
-  // A finger moves a slider even if its events are cancelled.
-  for (const type of ["input", "change"]) {
-    addEventListener(
-      type,
-      (event) => {
-        if (ignored?.slider === event.target) {
-          ignored.slider.value = ignored.value;
-          swallow(event);
-        }
-      },
-      true,
-    );
+  /**
+   * `detail` counts the clicks by the system's own limit, which may be longer than the guard's.
+   * @param {MouseEvent & {target: Element}} event
+   */
+  function judge(event) {
+    const { target, clientX: x, clientY: y, detail, timeStamp } = event;
+    const control = target.closest(PRESSED);
+    if (control && ((detail > 1 && isRepeat(control, x, y)) || delayOf(target, x, y, timeStamp) > 0)) {
+      const slider = /** @type {HTMLInputElement} */ (target.closest("input[type=range]"));
+      ignored ??= { slider, value: slider?.value };
+    }
+    return ignored !== null;
   }
+
+  /** @param {MouseEvent & {target: Element}} event */
+  function handlePointerDown(event) {
+    ignored = null;
+    if (judge(event)) {
+      event.stopImmediatePropagation();
+    }
+  }
+
+  /** @param {MouseEvent & {target: Element}} event */
+  function handleClick(event) {
+    if (ignored) {
+      ignored = null;
+      swallow(event);
+    } else {
+      last = { control: event.target.closest(PRESSED), x: event.clientX, y: event.clientY, at: event.timeStamp };
+    }
+  }
+
+  /** @param {Event} event a finger moves a slider even if its events are cancelled */
+  function holdSlider(event) {
+    if (ignored?.slider === event.target) {
+      ignored.slider.value = ignored.value;
+      swallow(event);
+    }
+  }
+
+  addEventListener("pointerdown", handlePointerDown, true);
+  // A finger causes this when it lifts, on whatever is there by then.
+  addEventListener("mousedown", (event) => judge(event) && swallow(event), true);
+  // A key or a screen reader clicks with a detail of 0.
+  addEventListener("click", (event) => event.detail > 0 && handleClick(event), true);
+  addEventListener("keydown", () => (ignored = null), true);
+  addEventListener("input", holdSlider, true);
+  addEventListener("change", holdSlider, true);
+  addEventListener("scroll", noteScroll, true);
   addEventListener("resize", noteChange);
-  new MutationObserver(noteMutations).observe(document.body, {
+  new MutationObserver(noteChange).observe(document.body, {
     subtree: true,
     childList: true,
     characterData: true,

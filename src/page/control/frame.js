@@ -63,21 +63,6 @@ function button(text, onPress, className) {
   return onPressOf(make("button", className ? "button " + className : "button", text), onPress);
 }
 
-/** @type {Element | null} */
-let lastPressed = null;
-
-/**
- * Makes a double click one press. The press guard stops a quick second half, and this returns false for a slow one.
- * @type {(element: Element, event: MouseEvent) => boolean}
- */
-function acceptPress(element, event) {
-  const isSecondHalf = event.detail > 1 && element === lastPressed;
-  releaseControl(lastPressed); // after another control, its next press is a new one
-  lastPressed = element;
-  guardControl(element);
-  return !isSecondHalf;
-}
-
 /**
  * Lets a stepper or a key of a keypad count each half of a double click, and each repeat of a held key.
  * @type {(element: HTMLButtonElement) => HTMLButtonElement}
@@ -95,7 +80,7 @@ addEventListener("keydown", (event) => {
 function onPressOf(element, onPress) {
   element.type = "button";
   element.addEventListener("click", (event) => {
-    if (element.getAttribute("aria-disabled") !== "true" && (element.repeats || acceptPress(element, event))) {
+    if (element.getAttribute("aria-disabled") !== "true") {
       onPress(event);
       wantRender();
     } else {

@@ -186,7 +186,7 @@
   function makeRoom() {
     const body = make("tbody");
     const point = (cell) => { pointed = cell; wantRender(); };
-    body.addEventListener("click", (event) => event.target.matches("td, th") && acceptPress(event.target, event) && activate(event.target));
+    body.addEventListener("click", (event) => event.target.matches("td, th") && activate(event.target));
     body.addEventListener("keydown", handleCellKey);
     body.addEventListener("focusin", ({ target }) => { setTabStop(target); point(target); });
     body.addEventListener("mousemove", ({ target }) => target === pointed || point(target.closest("td, th")));

@@ -318,7 +318,6 @@ function dragOver({ target, buttons }) {
 
 function buildRoomList() {
   const element = (roomView.element = makeRegion("rooms", "Screens"));
-  element.classList.add("fixed-cells"); // see press_guard.js
   element.addEventListener("scroll", fillTilesInView);
   element.addEventListener(
     "focusin",

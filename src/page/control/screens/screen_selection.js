@@ -3,12 +3,10 @@
 const SELECTION_MS = 120000; // a forgotten selection would switch the wrong screens
 const USED_SELECTION_MS = 30000; // after a setting: time enough to adjust it or to select a source
 const SOURCE_FIRST_MS = 10000;
-const SOURCE_REPEAT_MS = 1000; // a second press on a source within this time is a double tap
 
 /**
  * Either screens or a source are selected; a drag is the only moment with both.
- * @type {{screens: Set<string>, source: string | null | undefined, anchor: string | null, isUsed: boolean, timer: number,
- *   pressed: {source?: string | null, at: number}}}
+ * @type {{screens: Set<string>, source: string | null | undefined, anchor: string | null, isUsed: boolean, timer: number}}
  */
 const selection = {
   screens: new Set(),
@@ -16,7 +14,6 @@ const selection = {
   anchor: null, // the screen at which a range begins
   isUsed: false, // for a setting; pressing another screen starts a new selection
   timer: 0,
-  pressed: { at: 0 },
 };
 
 const isSourceFirst = () => selection.source !== undefined;
@@ -115,21 +112,13 @@ function pressScreens(ids) {
   changeSelection({ screens, source: undefined, anchor: ids[0] });
 }
 
-/**
- * The second half of a double tap must not select the source: the next screen would be switched.
- * @param {string | null} source
- * @param {MouseEvent} event
- */
-function pressSource(source, { detail, timeStamp }) {
+/** @param {string | null} source */
+function pressSource(source) {
   const ids = idsOf(targetScreens());
-  const isRepeat =
-    detail > 1 ||
-    (detail === 1 && selection.pressed.source === source && timeStamp - selection.pressed.at < SOURCE_REPEAT_MS);
-  selection.pressed = { source, at: timeStamp };
-  if (maySwitch() && (selection.screens.size > 0 || (ids.length > 0 && !isRepeat))) {
+  if (maySwitch() && ids.length > 0) {
     clearSelection();
     showSourceOn(ids, source);
-  } else if (!isRepeat) {
+  } else {
     selectSource(selection.source === source ? undefined : source);
   }
 }

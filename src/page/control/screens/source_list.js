@@ -101,7 +101,7 @@ function renderSourceList(list, screens) {
   const targets = targetScreens();
   const create = (/** @type {SiteSource} */ { id }) =>
     Object.assign(
-      createSourceButton(id, (event) => pressSource(id, event)),
+      createSourceButton(id, () => pressSource(id)),
       { tabIndex: -1 },
     );
   list.classList.toggle("paged", sources.length > 2 * PHONE_SOURCE_COLUMNS);

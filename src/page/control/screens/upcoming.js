@@ -164,10 +164,9 @@ function createRunRow(words) {
     nest(words, glyph("clock"), nest(make("span", "run-lines"), title, make("small", "cut")), glyph("down")),
   );
   for (const action of /** @type {RunAction[]} */ (["delay", "skip", "restore"])) {
-    // The second half of a double press would hit the button that takes the first back.
     row.append(
       Object.assign(
-        button("", (/** @type {MouseEvent} */ event) => event.detail < 2 && changeRun(row.run, action), "link"),
+        button("", () => changeRun(row.run, action), "link"),
         { name: action },
       ),
     );
