@@ -215,6 +215,27 @@ START_TEST(undo_leaves_what_the_remote_control_or_others_have_chosen)
 }
 END_TEST
 
+START_TEST(a_channel_that_cannot_be_restored_is_a_step_of_its_own)
+{
+    open_site();
+    bar_node("sat")->traits.tuned = (struct yk_tuned){.is_standby = true};
+    bar_describe("sat");
+    bar_pass(YK_SECOND);
+    CALL(SWITCH("anna", "tv-1", "news"), "tv-1>news saved");
+    CALL(TUNE("anna", "sat", "2"), "sat tv_channel=2 saved");
+
+    const uint64_t ticket = bar_call("anna POST /undo");
+    const json_t *refusal = bar_wait(ticket);
+
+    ANSWER(ticket, "409 nothing-to-undo");
+    MENTIONS(yk_text_of(refusal, "text"), "the channel cannot be restored");
+    ck_assert(yk_flag_of(refusal, "may_undo"));
+    CALL("anna POST /undo", "tv-1>sat saved");
+    ck_assert_ptr_eq(trace_get("anna POST /undo", "may_undo"), json_false());
+    ON_CHANNEL("sat", "2");
+}
+END_TEST
+
 START_TEST(a_channel_is_never_sent_later)
 {
     open_site();
@@ -448,6 +469,7 @@ int main(void)
                                   locks_of_its_screens_stop_a_change_and_its_undo,
                                   other_rooms_stop_a_change_and_stay_hidden,
                                   undo_leaves_what_the_remote_control_or_others_have_chosen,
+                                  a_channel_that_cannot_be_restored_is_a_step_of_its_own,
                                   a_channel_is_never_sent_later,
                                   favourites_outlast_a_restart_and_go_to_a_replacement,
                                   a_preset_has_channels_only_on_request,

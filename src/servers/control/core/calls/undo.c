@@ -90,6 +90,13 @@ static json_t *find_step(const struct yk_call *call, json_int_t request)
     return yk_integer_of(step, "panel") == call->panel ? step : NULL;
 }
 
+static void refuse_as_nothing(struct yk_call *call, const char *text)
+{
+    yk_call_refuse_with(call, YK_ERROR_NOTHING_TO_UNDO,
+                        json_pack("{s:s, s:b}", "text", text, "may_undo",
+                                  yk_switch_next_undo(call->control, call->panel) != NULL));
+}
+
 static void undo_step(struct yk_call *call, json_int_t request)
 {
     struct yk_switch *undo = yk_switch_begin(call, "undo");
@@ -117,6 +124,13 @@ static void undo_step(struct yk_call *call, json_int_t request)
         }
     }
     yk_undo_settings(undo, json_object_get(step, "settings"));
+    if (undo->lines == NULL && yk_undo_lacks_channel(json_object_get(step, "settings"))) {
+        use_up(call->control, YK_KEY_OF(request), step);
+        refuse_as_nothing(call, "the channel cannot be restored, because the earlier one is not "
+                                "known; choose a channel instead");
+        yk_switch_free(undo);
+        return;
+    }
     admit(call, undo);
     if (has_result(undo, YK_RESULT_OPEN) || !has_result(undo, YK_RESULT_LOCKED)) {
         use_up(call->control, YK_KEY_OF(request), step);
@@ -131,9 +145,8 @@ static void undo_newest(struct yk_call *call)
     if (newest != NULL) {
         undo_step(call, strtoll(newest, NULL, 10));
     } else {
-        yk_call_refuse(
-            call, YK_ERROR_NOTHING_TO_UNDO,
-            "no switches from the last 12 h left to undo; revert older ones from the log");
+        refuse_as_nothing(
+            call, "no switches from the last 12 h left to undo; revert older ones from the log");
     }
 }
 
@@ -185,8 +198,7 @@ static void undo_logged(struct yk_call *call, json_t *result)
             admit(call, undo);
             yk_switch_release(call, undo);
         } else {
-            yk_call_refuse(call, YK_ERROR_NOTHING_TO_UNDO,
-                           "that request did not change any screen");
+            refuse_as_nothing(call, "that request did not change any screen");
             yk_switch_free(undo);
         }
     }

@@ -37,8 +37,7 @@ void yk_settings_remember(const struct yk_switch_line *line, const struct yk_set
             yk_setting_from_value(&set->earlier, key, json_object_get(first, "was"))) {
             origin = origin_of(first);
         }
-        if (yk_setting_is_same(&set->earlier, &set->values, key) ||
-            !can_restore(&set->earlier, key)) {
+        if (yk_setting_is_same(&set->earlier, &set->values, key)) {
             json_object_del(entries, yk_setting_name(key));
             continue;
         }
@@ -51,6 +50,21 @@ void yk_settings_remember(const struct yk_switch_line *line, const struct yk_set
     yk_switch_keep_undo(line, "settings",
                         json_object_size(entries) > 0 ? json_incref(entries) : NULL);
     json_decref(entries);
+}
+
+bool yk_undo_lacks_channel(json_t *settings)
+{
+    const char *id = NULL;
+    const json_t *entries = NULL;
+
+    json_object_foreach (settings, id, entries) {
+        const json_t *entry = json_object_get(entries, yk_setting_name(YK_SETTING_TV_CHANNEL));
+
+        if (json_is_null(json_object_get(entry, "was"))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Adds the key that goes from `value` back to `was`. Returns its line; NULL: there is no change. */

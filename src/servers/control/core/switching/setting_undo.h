@@ -5,6 +5,8 @@
 
 /* Adds a line that is about to be sent to its request's undo record. */
 void yk_settings_remember(const struct yk_switch_line *line, const struct yk_setting_state *state);
+/* True when the `settings` of an undo record changed a channel that was not known. */
+bool yk_undo_lacks_channel(json_t *settings);
 /* Adds the lines that take back the `settings` of an undo record. */
 void yk_undo_settings(struct yk_switch *undo, json_t *settings);
 /* The same for a line of the log. */
