@@ -43,6 +43,8 @@ def check_undo_beside_turn_on(venue: Venue, anna: Person) -> None:
     take_shot(anna, "tvs-off-phone")
     anna.find("Turn on")
     anna.does("Undo", answer="Undone, but the TVs are off")
+    equal(anna.texts(".toast-offer"), [], "what has taken the place of Undo")
+    anna.switch("news", *TVS, answer="2 TVs off")
     anna.does("Turn on", answer="Done")
     anna.resize(SIZES[0])
 

@@ -140,6 +140,7 @@ function outcomeOf({ lines, title, isUndo }) {
   const dark = darkLines(lines);
   const faulty = faultyLines(lines);
   const unseen = unseenLines(lines);
+  const turnOn = isUndo ? undefined : offerPower(unseen, "on"); // it would take the place of Undo, under the finger
   // A missing picture matters more than a setting that was not applied.
   if (dark.length > 0 && failed.every(isSettingResult)) {
     return darkOutcome(dark, done);
@@ -148,11 +149,11 @@ function outcomeOf({ lines, title, isUndo }) {
     const ids = faulty.map((line) => line.screen);
     const bold = failed.length > 0 ? failureHeading(lines, isUndo) : `${done}, but check ${faulty.every(isTuning) ? count(ids.length, "channel") : screenCountText(ids)}`;
     const texts = [linesText(failed, refusalText), linesText(faulty, doubtText), linesText(unseen, () => done.toLowerCase() + ", but the TV is off")];
-    return { bold, text: texts.filter(Boolean).join("\n"), severity: "bad", offer: offerPower(unseen, "on") };
+    return { bold, text: texts.filter(Boolean).join("\n"), severity: "bad", offer: turnOn };
   }
   if (unseen.length > 0) {
     const [bold, subject] = unseen.length === 1 ? ["TV off", "the TV is"] : [`${unseen.length} TVs off`, "the TVs are"];
-    return { bold, text: `${linesText(unseen)}\n${done}, but ${subject} off.`, severity: "waiting", offer: offerPower(unseen, "on") };
+    return { bold, text: `${linesText(unseen)}\n${done}, but ${subject} off.`, severity: "waiting", offer: turnOn };
   }
   const texts = [linesText(lines.filter(isApplied)), linesText(lines.filter(isSkipped), skippedText)].filter(Boolean);
   const shortfall = skippedHeading(lines);
