@@ -2,12 +2,14 @@
 {
   const OPEN_SCREENS_MAX = 30; // a larger site starts with its first room open
   const PAGE_ROWS = 10;
+  const QUEUE_MS = 3600 * 1000; // an older queue does not outlast a reconnection
   const SEVERITY_ICONS = { red: "nopicture", amber: "warning", off: "power" };
 
   const held = new Map(); // screen -> source, until Take
   const opened = new Map(); // room -> whether it is open, where somebody has said so
   const view = {};
   let drops = 0; // how often the held cells were discarded
+  let queuedAt = 0; // by the wall clock, which goes on while a tablet sleeps
   let columns = []; // ids of sources; null is "No source"
   let tabStop = null; // the cell that Tab goes to
   let pointed = null; // the cell under the mouse or the keyboard
@@ -52,6 +54,7 @@
     const leftOut = [...ids.filter(lockOn), ...unable].map((screen) => ({ screen }));
     const reasonOf = ({ screen }) => misfitText(model.screens.get(screen), source) ?? "locked by " + lockText(lockOn(screen));
     ids.forEach((id) => isHeld || lockOn(id) ? held.delete(id) : held.set(id, source));
+    queuedAt = Date.now();
     unsay();
     if (free.length === 0) {
       say("Not queued", linesText(leftOut, reasonOf), "waiting");
@@ -83,16 +86,27 @@
     wantRender();
   }
 
-  // After a sleep or a lost connection, Take would apply choices made for another situation.
-  onChange((what) => {
-    if (what === "state") {
-      drops++;
+  /** @param {Line} line */
+  function stillApplies({ screen, source }) {
+    const exists = model.screens.has(screen) && (source === null || model.sources.has(source));
+    return exists && !lockOn(screen) && !misfitText(model.screens.get(screen), source);
+  }
+
+  // The page has missed changes. After a night's sleep, Take would apply choices made for another situation.
+  function reviewHeld() {
+    const stale = heldLines().filter((line) => !stillApplies(line));
+    if (Date.now() - queuedAt > QUEUE_MS) {
       if (held.size > 0) {
-        held.clear();
         say("Queue cleared", "The page has reconnected. Select the changes again.", "waiting");
       }
+      dropHeld();
+    } else if (stale.length > 0) {
+      stale.forEach(({ screen }) => held.delete(screen));
+      say("Removed from the queue", linesText(stale, () => "this change is no longer possible"), "waiting");
     }
-  });
+  }
+
+  onChange((what) => what === "state" && reviewHeld());
 
   // What the server did not take stays held.
   async function sendHeld() {
