@@ -108,7 +108,8 @@ function channelKeypad(input) {
  * @param {string} id of a source
  */
 async function askForChannel(id) {
-  const { results: [line] = [], ...answer } = await checkTuning(id, "1");
+  const otherChannel = model.sources.get(id)?.tuned?.channel === "1" ? "2" : "1"; // the present one is never refused
+  const { results: [line] = [], ...answer } = await checkTuning(id, otherChannel);
   /** @type {Tuner} */
   const source = model.sources.get(id);
   if (!line || !hasTuner(source)) {
