@@ -46,3 +46,16 @@ def test_a_message_is_shown_removed_and_put_into_a_preset(lab):
             choose(admin, "30 minutes", "dialog .field-rows .field-rows .field:nth-child(2) select")
             shoot(admin, "preset")
         admin.wait_text("#tab-salvos", "Bye\u201d for 30 minutes")
+
+
+def test_a_joined_emoji_is_shown_whole(lab):
+    cook = "\U0001f469\U0001f3fd\u200d\U0001f373"
+    venue = Venue(lab, {None: ["Lobby"]}, ["Sport"])
+    venue.control.call(
+        "POST", "/switch", {"screens": ["lobby"], "set": {"message": {"text": f"Chef {cook}", "for": 600}}}
+    )
+    with venue.page() as anna:
+        anna.wait_text(".tile", f"Chef {cook}")
+        anna.tab("log")
+        anna.wait_text("#tab-log", f"Chef {cook}")
+        equal(anna.run("return plain('a\\u200db \\u{1f373}\\u200d')"), "a\\u200db \U0001f373\\u200d", "other joiners")

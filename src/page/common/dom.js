@@ -8,6 +8,10 @@ const TEXT_MAX = 2000; // characters of one text that are shown
 // Controls, format characters (zero width, direction) and separators, as the other faces escape them.
 const HIDDEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}]/gu;
 
+// An emoji with the joiner that ties it to the next one, which hides nothing.
+const JOINED_EMOJI = /\p{Extended_Pictographic}[\ufe0f\p{Emoji_Modifier}]?\u200d(?=\p{Extended_Pictographic})/u;
+const EMOJI_OR_HIDDEN = new RegExp(`(${JOINED_EMOJI.source})|${HIDDEN.source}`, "gu");
+
 // Marks stacked so high that they would be drawn over the lines above.
 const STACKED = /(\p{M}{4})\p{M}+/gu;
 
@@ -26,7 +30,7 @@ function escapeOne(character) {
 function plain(text) {
   const whole = String(text);
   const shown = whole.length > TEXT_MAX ? whole.slice(0, TEXT_MAX) + "\u2026" : whole;
-  return shown.replace(HIDDEN, escapeOne).replace(STACKED, "$1\u2026");
+  return shown.replace(EMOJI_OR_HIDDEN, (match, emoji) => emoji ?? escapeOne(match)).replace(STACKED, "$1\u2026");
 }
 
 // A name for a sentence: its direction does not reach the words beside it.
