@@ -133,11 +133,12 @@ const pressGuardDelay = (() => {
   }
 
   /**
-   * `detail` counts the clicks by the system's own limit, which may be longer than the guard's.
-   * @param {MouseEvent & {target: Element}} event
+   * Returns whether the press is ignored. `detail` counts clicks by the system's limit, which may be longer.
+   * @param {MouseEvent} event
    */
-  function judge(event) {
-    const { target, clientX: x, clientY: y, detail, timeStamp } = event;
+  function checkPress(event) {
+    const { clientX: x, clientY: y, detail, timeStamp } = event;
+    const target = /** @type {Element} */ (event.target);
     const control = target.closest(PRESSED);
     if (control && ((detail > 1 && isRepeat(control, x, y)) || delayOf(target, x, y, timeStamp) > 0)) {
       const slider = /** @type {HTMLInputElement} */ (target.closest("input[type=range]"));
@@ -146,21 +147,22 @@ const pressGuardDelay = (() => {
     return ignored !== null;
   }
 
-  /** @param {MouseEvent & {target: Element}} event */
+  /** @param {MouseEvent} event */
   function handlePointerDown(event) {
     ignored = null;
-    if (judge(event)) {
+    if (checkPress(event)) {
       event.stopImmediatePropagation();
     }
   }
 
-  /** @param {MouseEvent & {target: Element}} event */
+  /** @param {MouseEvent} event */
   function handleClick(event) {
     if (ignored) {
       ignored = null;
       swallow(event);
     } else {
-      last = { control: event.target.closest(PRESSED), x: event.clientX, y: event.clientY, at: event.timeStamp };
+      const control = /** @type {Element} */ (event.target).closest(PRESSED);
+      last = { control, x: event.clientX, y: event.clientY, at: event.timeStamp };
     }
   }
 
@@ -174,7 +176,7 @@ const pressGuardDelay = (() => {
 
   addEventListener("pointerdown", handlePointerDown, true);
   // A finger causes this when it lifts, on whatever is there by then.
-  addEventListener("mousedown", (event) => judge(event) && swallow(event), true);
+  addEventListener("mousedown", (event) => checkPress(event) && swallow(event), true);
   // A key or a screen reader clicks with a detail of 0.
   addEventListener("click", (event) => event.detail > 0 && handleClick(event), true);
   addEventListener("keydown", () => (ignored = null), true);
