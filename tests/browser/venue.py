@@ -182,7 +182,7 @@ class Person(Browser):
             for kind, place in (("Pressed", start), *([("Moved", end)] if to else []), ("Released", end)):
                 self.devtools("Input.dispatchMouseEvent", type=f"mouse{kind}", button="left", clickCount=nth, modifiers=8 * shift, **place)
             miss, = self.wait("the result of the press", lambda: self.run("return [window.endPress?.() ?? null]"))
-            if miss is None:
+            if miss is None or (nth > 1 and miss == "no element"):  # the press guard stops a second half
                 return
             misses.append(miss)
         raise Failure(f"{what} did not get the click; the attempts went to: {misses}")
