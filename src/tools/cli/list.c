@@ -159,7 +159,7 @@ const struct yk_verb yk_verb_list = {
              "hint is printed to standard error.\n"
              "\n"
              "ADDRESS is the agent's host, and DEVICE the appliance that it controls. RELEASE\n"
-             "is shown if the nodes differ in it; agents up to 0.10.0 state none. The list\n"
+             "is shown if the nodes differ in it; older agents state none. The list\n"
              "ends with one line per problem: the node to check and the screens that it\n"
              "affects. A TV that was switched off is marked, but not counted as a problem.\n"
              "An offline screen has a line for a switch that it will get when it returns.\n",
