@@ -302,13 +302,15 @@ def test_nvidias_driver_gets_what_it_needs_to_start(lab):
 class XorgScreen(IdleScreen):
     """Xorg with its dummy driver. An output counts as connected once it has been switched on."""
 
+    xorg_config = DUMMY_CONFIG
+
     def __init__(self, lab):
         for program in ("Xorg", "xrandr"):
             case.need_program(program)
         if not os.path.exists("/usr/lib/xorg/modules/drivers/dummy_drv.so"):
             raise case.Skip("xserver-xorg-video-dummy is not installed")
         super().__init__(lab)
-        (self.folder / "xorg.conf").write_text(DUMMY_CONFIG)
+        (self.folder / "xorg.conf").write_text(self.xorg_config)
         (self.folder / "xorg.conf.d").mkdir()
         shutil.copy(ROOT / "systemd/xorg-vc4.conf", self.folder / "xorg.conf.d")  # Xorg must accept it
         read, write = os.pipe()
