@@ -5,6 +5,7 @@ PICTURES=FOLDER keeps what was seen."""
 import ctypes
 import os
 import re
+from collections.abc import Iterable
 
 import case
 import manual
@@ -41,18 +42,20 @@ class Multiview(XorgScreen):
         self.settled = self.x11.XInternAtom(self.connection, b"_YOKE_SETTLED_OUTPUTS", 0)
         lab.on_close(lambda: self.x11.XCloseDisplay(self.connection))
 
+    def add_player(self, name: str, colour: str, options: list[str]) -> None:
+        logo = self.folder / f"{colour}.png"
+        ffmpeg(f"-f lavfi -i color={colour}:320x180 -frames:v 1", logo)
+        logo.chmod(0o644)
+        player = type("Tile", (IdleScreen,), {"name": name})(self.lab, options=options, driver={"logo": str(logo)})
+        player.display = self.display
+        Screen.start(player)
+
     def add_tiles(self) -> None:
         recipe = manual.blocks(PAGE, "Four sources on one TV")[1].replace("%%", "%")
         places = re.findall(r"^add_tile (\S+) +(\d+) +(\d+)", recipe, re.MULTILINE)
         for colour, (name, x, y) in zip(COLOURS.values(), places, strict=True):
             script = recipe.replace("$2", x).replace("$3", y).replace("$4", "null")
-            logo = self.folder / f"{colour}.png"
-            ffmpeg(f"-f lavfi -i color={colour}:320x180 -frames:v 1", logo)
-            logo.chmod(0o644)
-            kind = type("Tile", (IdleScreen,), {"name": name})
-            tile = kind(self.lab, options=re.findall(r'--mpv ([^\s"]+)', script), driver={"logo": str(logo)})
-            tile.display = self.display
-            Screen.start(tile)
+            self.add_player(name, colour, re.findall(r'--mpv ([^\s"]+)', script))
 
     def remove_tv(self) -> None:
         """The dummy driver has no hot-plug, so the players are told that somebody wants the output off."""
@@ -73,7 +76,7 @@ class Multiview(XorgScreen):
         self.x11.XDestroyImage(image)
         return COLOURS.get(pixel & 0x808080, "other")
 
-    def wait_quarters(self, width: int, height: int) -> None:
+    def wait_quarters(self, width: int, height: int, colours: Iterable[str] = COLOURS.values()) -> None:
         """Two opposite corners of each quarter have its tile's colour."""
         areas = {"DUMMY0": f"{width}x{height}+0+0"}
         wait_for(f"the output {areas}", lambda: self.areas() == areas, explain=self.xrandr)
@@ -85,7 +88,7 @@ class Multiview(XorgScreen):
                 for x in (0, width // 2)
             ]
 
-        wanted = [(colour, colour) for colour in COLOURS.values()]
+        wanted = [(colour, colour) for colour in colours]
         wait_for(f"the quarters of {width}x{height}", lambda: seen() == wanted, explain=seen)
         if os.environ.get("PICTURES"):
             ffmpeg(f"-f x11grab -i {self.display} -frames:v 1", f"{os.environ['PICTURES']}/tiles-{height}.png")
@@ -110,3 +113,12 @@ def test_tiles_follow_a_lower_and_a_higher_resolution(lab: Lab) -> None:
     for width, height in ((1280, 720), (1920, 1080)):
         pc.xrandr("--output", "DUMMY0", "--mode", f"{width}x{height}")
         pc.wait_quarters(width, height)
+
+
+@case.light
+def test_a_full_screen_follows_a_higher_resolution(lab: Lab) -> None:
+    pc = Multiview(lab)
+    pc.add_player("tv", "red", [])
+    for width, height in ((1280, 720), (1920, 1080)):
+        pc.xrandr("--output", "DUMMY0", "--mode", f"{width}x{height}")
+        pc.wait_quarters(width, height, ["red"] * 4)

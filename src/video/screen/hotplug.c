@@ -6,7 +6,6 @@
 
 #include "screen/desktop.h"
 #include "screen/displays.h"
-#include "screen/mpv_settings.h"
 
 #define OUTPUTS_MAX 64
 #define PIXELS_PER_CM 38 /* 96 dpi, as Xorg assumes */
@@ -232,15 +231,6 @@ static bool has_randr(xcb_connection_t *server)
     return is_recent;
 }
 
-/* An output that stays on while its mode changes causes only an event of its CRTC. */
-static uint16_t choose_events(const struct yk_player_options *options)
-{
-    const char *full_screen = yk_mpv_find_option(options->mpv, options->mpv_count, "fs=");
-    bool is_tile = full_screen != NULL && strcmp(full_screen, "no") == 0;
-
-    return XCB_RANDR_NOTIFY_MASK_OUTPUT_CHANGE | (is_tile ? XCB_RANDR_NOTIFY_MASK_CRTC_CHANGE : 0);
-}
-
 bool yk_hotplug_open(struct yk_hotplug *hotplug, const struct yk_player_options *options,
                      struct yk_refusal *why)
 {
@@ -251,7 +241,10 @@ bool yk_hotplug_open(struct yk_hotplug *hotplug, const struct yk_player_options 
         hotplug->server = NULL;
     }
     if (hotplug->server != NULL) {
-        xcb_randr_select_input(hotplug->server, hotplug->root, choose_events(options));
+        /* An output that stays on while its mode changes causes only an event of its CRTC. */
+        xcb_randr_select_input(hotplug->server, hotplug->root,
+                               XCB_RANDR_NOTIFY_MASK_OUTPUT_CHANGE |
+                                   XCB_RANDR_NOTIFY_MASK_CRTC_CHANGE);
         hotplug->layout = update(hotplug);
     }
     return yk_window_place_open(&hotplug->place, hotplug->server, hotplug->root, options, why);
