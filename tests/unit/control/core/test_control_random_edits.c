@@ -2,10 +2,14 @@
  * and the schedules must then read as they do after a restart.
  *
  * The truth comes only from the API, while all screens are blank. The check is asked while they
- * show a preset. EDIT_SITES=N tries N sites, and EDIT_SEED=N starts with that one. */
+ * show a preset.
+ *
+ * On sites with all that owners configure, the check must also name exactly what a comparison of
+ * all records shows to be lost. EDIT_SITES=N tries N sites, and EDIT_SEED=N starts with that one. */
 #include <stdarg.h>
 
 #include "unit/computer_trace.h"
+#include "unit/configured_facts.h"
 #include "unit/schedule_trace.h"
 
 #define COUNT(list) (sizeof(list) / sizeof *(list))
@@ -406,9 +410,9 @@ static bool has_device(const json_t *truth, const char *who, const char *id)
                      id) != NULL;
 }
 
-static bool has_preset(const json_t *truth, const char *who, const char *name)
+static bool has_record(const json_t *truth, const char *who, const char *type, const char *name)
 {
-    return find_item(json_object_get(truth, who), "salvos", "name", name) != NULL;
+    return find_item(json_object_get(truth, who), text("%ss", type), "name", name) != NULL;
 }
 
 /* True if the preset or wall had the device by its ID. */
@@ -460,8 +464,8 @@ static void expect_record(json_t *expected, const struct trial *trial, const cha
     json_t *staff = json_object();
 
     for (size_t i = 1; i < COUNT(accounts); i++) {
-        bool counts = is_target ? has_preset(trial->after, "root", name) &&
-                                      !has_preset(trial->after, accounts[i], name)
+        bool counts = is_target ? has_record(trial->after, "root", type, name) &&
+                                      !has_record(trial->after, accounts[i], type, name)
                                 : !yk_text_is(trial->edit.target, accounts[i]);
 
         if (counts && count_lost(trial, accounts[i], name) > 0) {
@@ -496,7 +500,8 @@ static json_t *expect(const struct trial *trial)
     json_array_foreach (json_object_get(json_object_get(trial->before, "root"), "screens"), i,
                         screen) {
         const char *id = yk_text_of(screen, "id");
-        const json_t *now = find_item(json_object_get(trial->after, "root"), "screens", "id", id);
+        const char *heir = yk_text_is(id, trial->edit.gone) ? trial->edit.successor : id;
+        const json_t *now = find_item(json_object_get(trial->after, "root"), "screens", "id", heir);
 
         if (now != NULL && !yk_text_is(id, trial->edit.successor) &&
             yk_text_of(screen, "follows") != NULL && yk_text_of(now, "follows") == NULL) {
@@ -641,6 +646,232 @@ static void try_sites(bool has_child)
     ck_assert(has_child ? trace_children >= count * EDITS_A_SITE : trace_children == 0);
 }
 
+/* ---- what owners configure */
+
+static const char *const loss_types[] = {"setting", "link",     "fallback", "desk",
+                                         "date",    "deferral", "account"};
+static const char *const dates[] = {"2027-01-15", "2027-01-16", "2027-01-18"};
+static const char *const usb_sources[] = {"a1-input", "b1-input", "camera", "stick"};
+
+/* The rig has no USB nodes left, so these are stored and offline. The input nodes are keyboards. */
+static void store_usb_nodes(void)
+{
+    json_t *records = json_object_get(bar.disk, "records");
+
+    bar_pass(YK_SECOND);
+    bar_control(false);
+    for (size_t i = 0; i < COUNT(usb_sources); i++) {
+        const char *id = usb_sources[i];
+        bool is_keyboard = strstr(id, "-input") != NULL;
+
+        json_object_set_new(yk_object_in(records, "devices"), id,
+                            json_pack("{s:s, s:s, s:s, s:b}", "role", "producer", "kind", "usb",
+                                      "name", id, "input", is_keyboard));
+        if (is_keyboard) {
+            json_t *computers = chance(50) ? json_pack("[s, s]", "s1", "s2")
+                                           : json_pack("[s, s]", PICK(sources), "s0");
+
+            json_object_set_new(yk_object_in(records, "box_nodes"), id,
+                                json_pack("{s:{s:o}}", "export", "computers", computers));
+        }
+    }
+    json_object_set_new(
+        yk_object_in(records, "devices"), "port",
+        json_pack("{s:s, s:s, s:s}", "role", "consumer", "kind", "usb", "name", "port"));
+    trace_restart();
+}
+
+static void configure_screen(const char *id)
+{
+    static const char *const values[] = {
+        "'mute':true",     "'mute':false",         "'volume':40",     "'volume':100",
+        "'rotate':90",     "'fallback':'s1'",      "'fallback':'s2'", "'power':'auto'",
+        "'captions':true", "'mode':'1280x720@50'", "'bezel':'12,20'"};
+
+    if (chance(50)) {
+        bar_node(id)->traits.can &=
+            (yk_setting_set)dice_below(&dice, YK_SETTINGS_ALL) | YK_SETTING_BIT(YK_SETTING_TILE);
+        bar_describe(id);
+    }
+    try_call(text("root POST /switch {'screens':['%s'],'source':'%s'}", id, PICK(sources)));
+    for (size_t i = 0; i < 4; i++) {
+        try_call(text("root POST /switch {'screens':['%s'],'set':{%s}}", id, PICK(values)));
+    }
+    try_call(text("root PUT /screens/%s {'note':'Behind %s','place':%d}", id, id,
+                  (int)dice_below(&dice, 9)));
+    if (chance(30)) {
+        try_call(text("root PUT /silences/%s {'minutes':600}", id));
+    }
+    if (chance(20)) {
+        try_call(text("%s PUT /locks {'screens':['%s'],'minutes':600}", PICK(accounts), id));
+    }
+}
+
+static const char *random_date_changes(const char *date)
+{
+    static const char *const times[] = {"[]", "[]", "['23:00']", "['21:00','23:30']"};
+    char changes[256] = "";
+
+    for (size_t i = 0; i < COUNT(presets); i++) {
+        if (chance(35)) {
+            yk_append(changes, sizeof changes, ",", "{'schedule':'%s','times':%s}", presets[i],
+                      PICK(times));
+        }
+    }
+    if (chance(30)) {
+        yk_append(changes, sizeof changes, ",", "{'salvo':'%s','times':['20:00']}", PICK(presets));
+    }
+    return text("{'name':'Day %s','changes':[%s]}", date, changes);
+}
+
+static void configure_site(void)
+{
+    store_usb_nodes();
+    for (size_t i = 0; i < COUNT(screens); i++) {
+        configure_screen(screens[i]);
+    }
+    for (size_t i = 0; i < COUNT(sources); i++) {
+        /* Or the ID of a replaced source would be its successor's name. */
+        try_call(text("root PUT /sources/%s {'name':'Feed %zu'}", sources[i], i));
+        try_call(text("root PUT /sources/%s {'note':'Rack "
+                      "%zu','preview':%s,'favourites':[{'channel':'7','name':'News'}]}",
+                      sources[i], i, chance(50) ? "true" : "false"));
+    }
+    try_call(text("root PUT /sources/camera {'belongs':'%s'}", chance(50) ? "a1" : "s1"));
+    for (size_t i = 0; i < COUNT(dates); i++) {
+        try_call(text("root PUT /exceptions/%s %s", dates[i], random_date_changes(dates[i])));
+    }
+    for (size_t i = 0; i < COUNT(presets); i++) {
+        const char *who = PICK(accounts);
+
+        try_call(
+            text("%s POST /schedules/%s/%s {}", who, presets[i], chance(50) ? "skip" : "delay"));
+    }
+}
+
+/* Sets `who` for the edits that an operator can make. */
+static struct edit random_owners_edit(const char **who)
+{
+    static const char *const timings[] = {
+        "{'enabled':false}",        "{'times':['21:00']}",
+        "{'days':['sat','sun']}",   "{'days':['fri'],'name':'Friday'}",
+        "{'name':'Evening'}",       "{'date':'2027-01-18'}",
+        "{'except':['2027-01-15']}"};
+    const char *schedule = PICK(presets), *date = PICK(dates), *screen = random_screen();
+    const char *usb_source = chance(50) ? "camera" : "stick", *source = PICK(sources);
+    uint64_t kind = dice_below(&dice, 16);
+
+    *who = kind < 5 ? PICK(accounts) : "root";
+    switch (kind) {
+    case 0:
+        return make_edit("DELETE", "schedules", schedule, "{}");
+    case 1:
+    case 2:
+        return make_edit("PUT", "schedules", schedule, PICK(timings));
+    case 3:
+        return make_edit("DELETE", "exceptions", date, "{}");
+    case 4:
+        return make_edit("PUT", "exceptions", date, random_date_changes(date));
+    case 5:
+        return make_edit("PUT", "sources", usb_source,
+                         text("{'belongs':'%s'}", chance(50) ? "a1" : "s1"));
+    case 6:
+        return chance(50)
+                   ? make_edit("PUT", "screens", "port", text("{'belongs':'%s'}", source))
+                   : make_edit("PUT", "screens", screen, text("{'follows':'%s'}", random_screen()));
+    case 7:
+        return chance(50)
+                   ? make_edit("DELETE", "accounts", accounts[1 + dice_below(&dice, 4)], "{}")
+                   : make_edit("PUT", "salvos", schedule, "{'name':'Opening'}");
+    case 8:
+        return bar_node("s1")->core != NULL && bar_node("s2")->core != NULL
+                   ? hand_over("sources", source, chance(30) ? NULL : PICK(sources))
+                   : random_edit();
+    default:
+        return random_edit();
+    }
+}
+
+static json_t *read_facts(void)
+{
+    bar_pass(YK_SECOND); /* for the screens' answers, and the save */
+    return facts_read(ask("root GET /state"));
+}
+
+/* Returns a new object like that of facts_lost. Adds its keys' types to `types`. */
+static json_t *read_losses(const json_t *impact, json_t *types)
+{
+    json_t *named = json_object(), *item = NULL, *setting = NULL;
+    size_t i = 0, j = 0;
+
+    json_array_foreach (json_object_get(impact, "dependents"), i, item) {
+        const char *type = yk_text_of(item, "type"), *name = yk_text_of(item, "name");
+
+        json_object_set(types, type, json_true());
+        json_array_foreach (json_object_get(item, "settings"), j, setting) {
+            json_object_set(named, text("%s %s", json_string_value(setting), name), json_true());
+        }
+        for (j = 0; j < COUNT(loss_types); j++) {
+            if (yk_text_is(type, loss_types[j]) && !yk_text_is(type, "setting")) {
+                json_object_set(
+                    named,
+                    text("%s %s", type, yk_text_is(type, "date") ? yk_text_of(item, "date") : name),
+                    json_true());
+            }
+        }
+    }
+    return named;
+}
+
+static void try_owners_edit(uint64_t seed, json_t *types)
+{
+    const char *who = NULL;
+    struct edit edit = random_owners_edit(&who);
+    json_t *before = read_facts();
+
+    if (edit.gone != NULL) {
+        bar_stop(edit.gone);
+        bar_pass(YK_SECOND);
+    }
+
+    json_t *impact = ask(text("%s POST /impact {'edits':[{'method':'%s','path':'%s','body':%s}]}",
+                              who, edit.method, edit.path, edit.body));
+
+    if (try_call(text("%s %s %s %s", who, edit.method, edit.path, edit.body))) {
+        json_t *after = read_facts();
+        const struct facts_edit request = {edit.path, edit.body, edit.gone, edit.successor};
+
+        assert_same(seed, read_losses(impact, types), facts_lost(before, after, &request));
+        ck_assert_pstr_eq(yk_text_of(impact, "refusal"), NULL);
+        json_decref(after);
+    } else {
+        ck_assert_uint_eq(json_array_size(json_object_get(impact, "dependents")), 0);
+        if (edit.gone != NULL) {
+            bar_power(edit.gone, true);
+        }
+    }
+    json_decref(before);
+}
+
+START_TEST(the_check_names_all_that_owners_have_configured_and_lose)
+{
+    uint64_t first = number_from("EDIT_SEED", 1), count = number_from("EDIT_SITES", 50);
+    json_t *types = json_object();
+
+    for (uint64_t seed = first; seed < first + count; seed++) {
+        open_random_site(seed);
+        configure_site();
+        for (int i = 0; i < 2 * EDITS_A_SITE; i++) {
+            try_owners_edit(seed, types);
+        }
+    }
+    for (size_t i = 0; count >= 50 && i < COUNT(loss_types); i++) {
+        ck_assert_msg(yk_flag_of(types, loss_types[i]), "no edit has lost a %s", loss_types[i]);
+    }
+    json_decref(types);
+}
+END_TEST
+
 START_TEST(the_check_names_what_breaks_and_schedules_stay_current)
 {
     try_sites(false);
@@ -657,7 +888,8 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {the_check_names_what_breaks_and_schedules_stay_current,
-                                  the_same_holds_if_a_child_computes_the_answers, NULL};
+                                  the_same_holds_if_a_child_computes_the_answers,
+                                  the_check_names_all_that_owners_have_configured_and_lose, NULL};
 
     return suite_main("control random edits", tests);
 }

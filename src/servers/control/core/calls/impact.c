@@ -3,10 +3,10 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "control/core/access/visibility.h"
 #include "control/core/calls/rehearsal.h"
 #include "control/core/model/box_nodes.h"
-#include "control/core/model/wall_record.h"
+#include "control/core/schedules/scheduler_state.h"
+#include "control/core/switching/replacing.h"
 
 #define EDITS_MAX 257 /* one for each room, and one for a source */
 
@@ -36,6 +36,10 @@ static void copy_control(struct yk_control *copy, const struct yk_control *contr
     }
     copy->order = yk_allocate(capacity * sizeof(struct yk_device *));
     copy->linked = json_object();
+    copy->scheduler = yk_allocate(sizeof *copy->scheduler);
+    copy->scheduler->zone = control->scheduler->zone;
+    copy->scheduler->running = control->scheduler->running;
+    copy->is_copy = true;
     copy->effects = NULL;
     copy->effects_end = &copy->effects;
 }
@@ -47,13 +51,16 @@ static void free_copy(struct yk_control *copy)
     json_decref(copy->linked);
     free(copy->memory);
     free(copy->order);
+    yk_timetable_clear(&copy->scheduler->timetable);
+    free(copy->scheduler);
 }
 
-/* Drops the caches among the records. */
+/* Drops the caches. */
 static void index_copy(struct yk_control *copy)
 {
     json_object_del(copy->records, "names");
     json_object_del(copy->records, "spares");
+    yk_timetable_clear(&copy->scheduler->timetable);
     yk_devices_index(copy);
 }
 
@@ -75,12 +82,13 @@ static void apply(struct yk_rehearsal *rehearsal, const struct yk_call *edit)
     const char *table = NULL, *key = NULL;
     json_t *records = NULL, *record = NULL;
 
-    if (yk_text_is(edit->table, "salvos") || yk_text_is(edit->table, "accounts") ||
-        yk_text_is(edit->table, YK_WALLS)) {
-        json_object_set(yk_object_in(rehearsal->edited, edit->table), edit->name, json_true());
-    } else {
-        rehearsal->changes_devices = true;
+    if (edit->verb == 0) {
+        json_object_set_new(
+            yk_object_in(rehearsal->edited, edit->table != NULL ? edit->table : YK_EDITED_DATES),
+            edit->renamed_from[0] != 0 ? edit->renamed_from : edit->name, json_string(edit->name));
     }
+    rehearsal->changes_devices |=
+        edit->verb != 0 || yk_text_is(edit->table, "devices") || yk_text_is(edit->table, "rooms");
     if (successor != NULL) {
         json_object_set(rehearsal->successors, successor, json_true());
     }
@@ -118,75 +126,28 @@ static json_t *rehearse(struct yk_rehearsal *rehearsal, json_t *who, const json_
     if (refusal == NULL) {
         apply(rehearsal, edit);
         index_copy(&rehearsal->after);
+        yk_hand_over_check(edit, rehearsal->refused);
     }
     yk_call_free(edit);
     return refusal;
 }
 
-/* ---- the differences */
-
-/* A device that another one depends on, and the types under which that one is then listed. */
-struct use {
-    const char *id;
-    const char *if_removed;
-    const char *if_withdrawn; /* from the screen's room; the screen keeps it */
-};
-
-static const char *type_of_loss(struct yk_rehearsal *rehearsal, const struct use *use,
-                                const struct yk_device *before, const struct yk_device *after)
-{
-    struct yk_control *control = rehearsal->rights->control;
-    const struct yk_device *was = yk_device_find(control, use->id);
-    const struct yk_device *is = yk_device_find(&rehearsal->after, use->id);
-
-    if (was == NULL || is == NULL) {
-        return json_is_null(json_object_get(rehearsal->removed, use->id)) ? use->if_removed : NULL;
-    }
-    return yk_room_offers(control, before->room, was) &&
-                   !yk_room_offers(&rehearsal->after, after->room, is)
-               ? use->if_withdrawn
-               : NULL;
-}
-
-static void add_device(struct yk_rehearsal *rehearsal, const char *type,
-                       const struct yk_device *device)
-{
-    if (type != NULL) {
-        yk_rehearsal_add(rehearsal, type,
-                         yk_sees_device(rehearsal->rights, device) ? yk_device_name(device) : NULL,
-                         (struct yk_loss){.lost = 1, .total = 1});
-    }
-}
-
-/* A replacement takes over the followers of the old device, and loses its own. */
-static bool loses_link(const struct yk_rehearsal *rehearsal, const char *link)
-{
-    return link != NULL && (json_is_null(json_object_get(rehearsal->removed, link)) ||
-                            yk_flag_of(rehearsal->successors, link));
-}
-
-static void compare_devices(struct yk_rehearsal *rehearsal)
-{
-    for (struct yk_device **at = yk_devices_in_order(rehearsal->rights->control); *at != NULL;
-         at++) {
-        struct yk_settings settings = yk_settings_goal(&(*at)->setting_state);
-        const struct yk_device *after = yk_device_find(&rehearsal->after, yk_device_id(*at));
-        const struct use uses[] = {{(*at)->position.source.text, "screen", "kept-source"},
-                                   {settings.fallback.text, "fallback", "kept-fallback"}};
-
-        if (after == NULL || yk_flag_of(rehearsal->successors, yk_device_id(*at))) {
-            continue;
-        }
-        for (size_t i = 0; i < sizeof uses / sizeof *uses; i++) {
-            add_device(rehearsal, type_of_loss(rehearsal, &uses[i], *at, after), *at);
-        }
-        if (loses_link(rehearsal, yk_device_link(*at))) {
-            add_device(rehearsal, "link", *at);
-        }
-    }
-}
-
 /* ---- the call */
+
+/* An account loses a room that is deleted. Only an admin of all rooms can do that. */
+static void compare_accounts(struct yk_rehearsal *rehearsal)
+{
+    const char *name = NULL;
+    json_t *account = NULL;
+
+    json_object_foreach (yk_records(rehearsal->rights->control, "accounts"), name, account) {
+        if (!yk_rehearsal_names(rehearsal, "accounts", name) &&
+            json_array_size(yk_rights_of(&rehearsal->after, name).rooms) <
+                json_array_size(yk_rights_in(account).rooms)) {
+            yk_rehearsal_add_one(rehearsal, "account", name);
+        }
+    }
+}
 
 static bool check_edits(struct yk_call *call, const json_t *edits)
 {
@@ -224,6 +185,7 @@ void yk_impact_answer(struct yk_call *call,
     rehearsal->removed = json_object();
     rehearsal->successors = json_object();
     rehearsal->edited = json_object();
+    rehearsal->refused = json_object();
     rehearsal->dependents = json_array();
     copy_control(&rehearsal->after, call->control);
     index_copy(&rehearsal->after);
@@ -232,9 +194,11 @@ void yk_impact_answer(struct yk_call *call,
     }
     if (refusal == NULL) {
         yk_rehearsal_compare_work(rehearsal);
+        yk_rehearsal_compare_runs(rehearsal);
     }
     if (refusal == NULL && rehearsal->changes_devices) {
-        compare_devices(rehearsal);
+        yk_rehearsal_compare_devices(rehearsal);
+        compare_accounts(rehearsal);
     }
     yk_call_answer(call, "impact",
                    json_pack("{s:o, s:I, s:o?}", "dependents", rehearsal->dependents, "hidden",
@@ -243,6 +207,7 @@ void yk_impact_answer(struct yk_call *call,
     json_decref(rehearsal->removed);
     json_decref(rehearsal->successors);
     json_decref(rehearsal->edited);
+    json_decref(rehearsal->refused);
     json_decref(who);
     free(rehearsal);
 }

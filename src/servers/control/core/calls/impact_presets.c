@@ -74,15 +74,14 @@ static void compare_schedule(struct yk_rehearsal *rehearsal, const struct yk_sch
 }
 
 /* Lists a preset or wall for everybody if root has the `loss`, and otherwise for the staff who lose
- * something. The record that an edit names is listed only if it is a preset that staff no longer
- * see, because its other losses are intended. */
+ * something. The record that an edit names is listed only if staff no longer see it,
+ * because its other losses are intended. */
 static void list_record(struct yk_rehearsal *rehearsal, const struct yk_impact_scope *scope,
                         const char *table, const char *name, struct yk_loss loss)
 {
     bool is_named = yk_rehearsal_names(rehearsal, table, name);
 
-    if (yk_record(&rehearsal->after, table, name) == NULL ||
-        (is_named && yk_text_is(table, YK_WALLS))) {
+    if (yk_record(&rehearsal->after, table, yk_rehearsal_key(rehearsal, table, name)) == NULL) {
         return;
     }
     if (loss.is_any && !is_named) {

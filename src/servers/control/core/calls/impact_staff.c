@@ -34,7 +34,7 @@ void yk_impact_compare_staff(struct yk_rehearsal *rehearsal, const struct yk_imp
     json_t *only_for = json_pack("{s:[], s:[], s:b}", "accounts", "rooms", "other_rooms", false);
     json_t *record = NULL;
     struct yk_loss largest = {0};
-    const char *account = NULL;
+    const char *account = NULL, *key = yk_rehearsal_key(rehearsal, table, name);
 
     json_object_foreach (yk_records(control, "accounts"), account, record) {
         struct yk_rights before = yk_rights_of(control, account);
@@ -48,12 +48,12 @@ void yk_impact_compare_staff(struct yk_rehearsal *rehearsal, const struct yk_imp
         struct yk_rights after = yk_rights_of(&rehearsal->after, account);
 
         if (yk_rehearsal_names(rehearsal, table, name) &&
-            yk_view_type(&after, table, name) != NULL) {
+            yk_view_type(&after, table, key) != NULL) {
             continue;
         }
 
         struct yk_loss loss = yk_impact_compare(rehearsal, yk_impact_work_of(before, table, name),
-                                                yk_impact_work_of(after, table, name), &after);
+                                                yk_impact_work_of(after, table, key), &after);
 
         if (loss.is_any) {
             describe(only_for, rehearsal->rights, &before);

@@ -78,9 +78,7 @@ static bool names_device(const json_t *record, const char *id)
            json_object_get(json_object_get(record, "channels"), id) != NULL;
 }
 
-/* The device that has this one's place after the edits; NULL: the place is gone. */
-static const struct yk_device *find_heir(struct yk_rehearsal *rehearsal,
-                                         const struct yk_device *was)
+const struct yk_device *yk_impact_heir(struct yk_rehearsal *rehearsal, const struct yk_device *was)
 {
     const char *id = yk_device_id(was), *successor = yk_text_of(rehearsal->removed, id);
 
@@ -131,7 +129,7 @@ struct yk_loss yk_impact_compare(struct yk_rehearsal *rehearsal, struct yk_impac
         }
 
         const struct yk_device *was = yk_device_find(caller->control, id);
-        const struct yk_device *heir = find_heir(rehearsal, was);
+        const struct yk_device *heir = yk_impact_heir(rehearsal, was);
 
         if (staff != NULL && (heir == NULL || !yk_sees_device(staff, heir))) {
             continue;

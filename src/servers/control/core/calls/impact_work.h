@@ -18,6 +18,8 @@ struct yk_impact_work yk_impact_work_from(const json_t *preset, struct yk_preset
 /* What the account does not see gives nothing. A schedule works with its owner's rights. */
 struct yk_impact_work yk_impact_work_of(struct yk_rights rights, const char *table,
                                         const char *name);
+/* The device that has this one's place after the edits; NULL: the place is gone. */
+const struct yk_device *yk_impact_heir(struct yk_rehearsal *rehearsal, const struct yk_device *was);
 /* Takes over both. Unless `staff` is NULL, only the screens that it still has count. */
 struct yk_loss yk_impact_compare(struct yk_rehearsal *rehearsal, struct yk_impact_work before,
                                  struct yk_impact_work after, const struct yk_rights *staff);

@@ -2,7 +2,15 @@
 
 bool yk_rehearsal_names(const struct yk_rehearsal *rehearsal, const char *table, const char *name)
 {
-    return yk_flag_of(json_object_get(rehearsal->edited, table), name);
+    return yk_text_of(json_object_get(rehearsal->edited, table), name) != NULL;
+}
+
+const char *yk_rehearsal_key(const struct yk_rehearsal *rehearsal, const char *table,
+                             const char *name)
+{
+    const char *key = yk_text_of(json_object_get(rehearsal->edited, table), name);
+
+    return key != NULL ? key : name;
 }
 
 json_t *yk_rehearsal_add(struct yk_rehearsal *rehearsal, const char *type, const char *name,
@@ -19,4 +27,9 @@ json_t *yk_rehearsal_add(struct yk_rehearsal *rehearsal, const char *type, const
 
     json_array_append_new(rehearsal->dependents, item);
     return item;
+}
+
+json_t *yk_rehearsal_add_one(struct yk_rehearsal *rehearsal, const char *type, const char *name)
+{
+    return yk_rehearsal_add(rehearsal, type, name, (struct yk_loss){.lost = 1, .total = 1});
 }

@@ -74,6 +74,14 @@ static void put_heirs(struct yk_call *call, const char *old, const char *box)
     }
 }
 
+const json_t *yk_desk_computers(const json_t *record)
+{
+    const json_t *unsent = json_object_get(record, "computers");
+
+    return unsent != NULL ? unsent
+                          : json_object_get(json_object_get(record, "export"), "computers");
+}
+
 void yk_hand_over_to_boxes(struct yk_call *call, const char *gone, const char *successor)
 {
     json_t *unsent = json_object_get(yk_record(call->control, YK_BOX_NODES, gone), "computers");
@@ -81,9 +89,8 @@ void yk_hand_over_to_boxes(struct yk_call *call, const char *gone, const char *s
     json_t *record = NULL;
 
     json_object_foreach (yk_records(call->control, YK_BOX_NODES), id, record) {
-        const json_t *ids = json_object_get(record, "computers");
+        const json_t *ids = yk_desk_computers(record);
 
-        ids = ids != NULL ? ids : json_object_get(json_object_get(record, "export"), "computers");
         if (yk_text_is(id, successor) && unsent != NULL) {
             json_object_set(yk_call_edit(call, YK_BOX_NODES, id), "computers", unsent);
         } else if (yk_list_has(ids, gone) &&

@@ -6,3 +6,5 @@
 /* Puts among the call's changes the desks that list `gone`, and if one box's screen replaces
  * another's, the heirs of the old box's nodes. */
 void yk_hand_over_to_boxes(struct yk_call *call, const char *gone, const char *successor);
+/* The IDs in a desk's list, from its record in box_nodes; NULL for any other. */
+const json_t *yk_desk_computers(const json_t *record);

@@ -18,6 +18,8 @@ void yk_hand_over_rooms(struct yk_call *call, const struct yk_device *gone, cons
 void yk_choose_all_rooms(struct yk_call *call, const struct yk_device *source);
 /* Switches the call's `lines`, once its changes count. */
 void yk_hand_over_finish(struct yk_call *call);
+/* Instead of that, adds {SCREEN: bits} of the settings that it would refuse to `refused`. */
+void yk_hand_over_check(struct yk_call *call, json_t *refused);
 
 /* The agent of a removed appliance goes on announcing itself. True while it has to be ignored:
  * until the appliance works again, or the node drives another one. */

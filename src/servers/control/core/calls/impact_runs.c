@@ -1,0 +1,57 @@
+/* What schedules lose of the changes to their single runs. The caller may edit these schedules, and
+ * so sees them. */
+#include "control/core/calls/rehearsal.h"
+#include "control/core/schedules/deferrals.h"
+
+static void compare_dates(struct yk_rehearsal *rehearsal, const json_t *before, const json_t *after)
+{
+    int64_t today = yk_evening_of(yk_schedule_now(&rehearsal->after), 0);
+    const char *date = NULL;
+    json_t *change = NULL;
+
+    json_object_foreach (json_object_get(before, YK_EXCEPTION_DATES), date, change) {
+        if (json_object_get(json_object_get(after, YK_EXCEPTION_DATES), date) == NULL &&
+            yk_date_parse(date) >= today && !yk_rehearsal_names(rehearsal, YK_EDITED_DATES, date)) {
+            json_object_set_new(yk_rehearsal_add_one(rehearsal, "date", yk_text_of(change, "name")),
+                                "date", json_string(date));
+        }
+    }
+}
+
+/* True if somebody has skipped or delayed a run that is still to come, and the edits cancel that. */
+static bool loses_deferral(struct yk_rehearsal *rehearsal, json_int_t serial)
+{
+    const struct yk_control *control = rehearsal->rights->control;
+    const char *key = NULL, *id = NULL;
+    json_t *screens = NULL, *value = NULL;
+
+    json_object_foreach (yk_deferrals_of(control, serial), key, screens) {
+        yk_local_time due = yk_deferrals_due(key);
+
+        json_object_foreach (screens, id, value) {
+            struct yk_deferral deferral = yk_deferral_read(value);
+
+            if (deferral.by != NULL && yk_deferrals_at(&rehearsal->after, serial, due) == NULL &&
+                yk_deferral_time(control->zone, due, deferral.delay_ms) >
+                    yk_control_wall_ms(control)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+void yk_rehearsal_compare_runs(struct yk_rehearsal *rehearsal)
+{
+    const char *name = NULL;
+    json_t *record = NULL;
+
+    json_object_foreach (yk_records(rehearsal->rights->control, YK_SCHEDULES), name, record) {
+        compare_dates(rehearsal, record,
+                      yk_record(&rehearsal->after, YK_SCHEDULES,
+                                yk_rehearsal_key(rehearsal, YK_SCHEDULES, name)));
+        if (loses_deferral(rehearsal, yk_integer_of(record, "serial"))) {
+            yk_rehearsal_add_one(rehearsal, "deferral", name);
+        }
+    }
+}
