@@ -23,9 +23,10 @@ const isSameValue = (a, b) => JSON.stringify(a ?? null) === JSON.stringify(b ?? 
  * @param {string} path
  * @param {(record: any) => Members} change
  * @param {Members} [known] the record as the page knows it, which saves a request
+ * @param {typeof checkedPut} [put] for an edit that has been checked already
  * @returns {Promise<any>}
  */
-async function changeRecord(path, change, known) {
+async function changeRecord(path, change, known, put = checkedPut) {
   let record = known ?? (await api("GET", path));
   for (let attempt = 1; ; attempt++) {
     const body = record.error ? record : change(record);
@@ -33,7 +34,7 @@ async function changeRecord(path, change, known) {
       return body;
     }
     const members = Object.keys(body).flatMap((member) => SHOWN_AS[member] ?? member);
-    const answer = await checkedPut(path, {
+    const answer = await put(path, {
       ...body,
       expect: Object.fromEntries(members.map((member) => [member, record[member] ?? null])),
     });

@@ -38,7 +38,9 @@ let lastEdit = Promise.resolve();
 /** @returns {Promise<any>} */
 function saveEdit(text, send) {
   const edit = lastEdit.then(send).then((answer) => {
-    if (answer.error) {
+    if (answer.error === "cancelled") {
+      say("Cancelled", "Nothing was changed.", "good");
+    } else if (answer.error) {
       say(answer.error === "no-answer" ? "Save not confirmed" : "Not saved", sentence(answer.text), "bad");
     } else if (answer.notes?.length > 0) {
       say("Saved with a warning", answer.notes.map((note) => sentence(note.text)).join("\n"), "waiting");

@@ -3,7 +3,7 @@
 /**
  * @typedef {{method: string, path: string, body?: object}} PlannedEdit
  * @typedef {{accounts: string[], rooms: string[], other_rooms: boolean}} OnlyFor
- * @typedef {{type: string, name: string, lost: number, total: number, partly: number, pattern?: string, only_for?: OnlyFor}} Dependent
+ * @typedef {{type: string, name: string, lost: number, total: number, partly: number, pattern?: string, settings?: string[], date?: string, only_for?: OnlyFor}} Dependent
  */
 
 /** @type {(who: OnlyFor) => string} */
@@ -14,14 +14,36 @@ function staffText({ accounts, rooms, other_rooms: hasOthers }) {
   return "staff of " + fewText([...rooms.map(nameText), ...(hasOthers ? ["another room"] : [])]);
 }
 
+/**
+ * A schedule as the Schedules tab lists it. An extra run is listed under its exception date.
+ * @param {string} name
+ */
+function scheduleText(name) {
+  const { title = name, added = false, exception_dates: dates = {} } = model.schedules.get(name) ?? {};
+  const date = added && Object.values(dates)[0];
+  return nameText(title) + (date ? ` on ${nameText(date.name)}` : "");
+}
+
 /** @type {(item: Dependent) => string} */
-function lostScreensText({ name, lost, total, partly, only_for: onlyFor }) {
+const dependentName = ({ type, name }) =>
+  ["schedule", "deferral"].includes(type) ? scheduleText(name) : nameText(name);
+
+/** @type {Record<string, string>} the settings whose label is not their name */
+const SETTING_LABELS = { everywhere: "All rooms", mode: "video mode", rotate: "rotation" };
+
+/** @type {(item: Dependent) => string} */
+const lostSettingsText = ({ name, settings }) =>
+  `${nameText(name)} (${settings.map((key) => SETTING_LABELS[key] ?? key).join(", ")})`;
+
+/** @type {(item: Dependent) => string} */
+function lostScreensText(item) {
+  const { lost, total, partly, only_for: onlyFor } = item;
   const isComplete = lost === total && partly === 0;
   if (onlyFor) {
-    return `${nameText(name)} (${isComplete ? "" : "in part, "}for ${staffText(onlyFor)})`;
+    return `${dependentName(item)} (${isComplete ? "" : "in part, "}for ${staffText(onlyFor)})`;
   }
   const extent = `${partly > 0 ? "in part, " : ""}for ${lost} of ${count(total, "screen")}`;
-  return `${nameText(name)} (${isComplete ? "completely" : extent})`;
+  return `${dependentName(item)} (${isComplete ? "completely" : extent})`;
 }
 
 /** @type {(dependents: Dependent[]) => string[]} */
@@ -41,9 +63,38 @@ const IMPACT_LINES = [
   ["screen", "It is in use on"],
   ["fallback", "These screens will lose their fallback"],
   ["link", "These devices will lose their link"],
+  ["setting", "These devices will lose settings", lostSettingsText],
+  ["desk", "These desks will lose a computer, so later ones get lower numbers"],
+  [
+    "date",
+    "These exception dates will no longer apply to this schedule",
+    ({ name, date }) => `${nameText(name)} (${date})`,
+  ],
+  ["deferral", "These schedules will lose a skip or a delay"],
+  ["account", "These accounts will lose a room"],
   ["kept-source", "These screens keep showing a source that their room will not offer, until you switch them"],
   ["kept-fallback", "These screens keep a fallback that their room will not offer, until you change it"],
 ];
+
+const CHECK_SIGN_MS = 500; // a quicker check would only flicker
+
+/**
+ * Like api(), for a question that a dialog waits for. A slow one shows a message until it is answered.
+ * @type {(method: string, path: string, body: object) => Promise<any>}
+ */
+async function apiCheck(method, path, body) {
+  /** @type {Answer | undefined} */
+  let sign;
+  const timer = setTimeout(() => {
+    sign = say("Checking what this affects", "", "busy");
+  }, CHECK_SIGN_MS);
+  const answer = await api(method, path, body, LONG_CALL_LIMIT_MS);
+  clearTimeout(timer);
+  if (frame.said === sign) {
+    unsay();
+  }
+  return answer;
+}
 
 /**
  * An edit that the server would refuse breaks nothing; sending it gives the error.
@@ -51,7 +102,7 @@ const IMPACT_LINES = [
  * @returns {Promise<FormAnswer & {warning?: string}>} the warning is "" if nothing depends on them
  */
 async function impactOf(edits) {
-  const answer = await api("POST", "/impact", { edits });
+  const answer = await apiCheck("POST", "/impact", { edits });
   if (answer.error === "database") {
     return { warning: "" }; // a box can still be managed, and other edits fail by themselves
   }
@@ -61,8 +112,7 @@ async function impactOf(edits) {
   const lines = IMPACT_LINES.map(([type, heading, textOf]) => {
     const items = answer.dependents.filter((/** @type {Dependent} */ item) => item.type === type);
     return (
-      items.length > 0 &&
-      `${heading}: ${textOf ? items.map(textOf).join(", ") : fewText(items.map((/** @type {Dependent} */ { name }) => nameText(name)))}.`
+      items.length > 0 && `${heading}: ${textOf ? items.map(textOf).join(", ") : fewText(items.map(dependentName))}.`
     );
   });
   const hidden =
@@ -109,9 +159,9 @@ async function confirmRemoval(edit, title, parts, action, submit, open = openDia
   );
 }
 
-/** @type {(table: string, name: string, consequence: string) => void} */
-function confirmDelete(table, name, consequence) {
-  const path = pathOf(table, name);
+/** @type {(table: string, key: string, consequence: string, name?: string) => void} */
+function confirmDelete(table, key, consequence, name = key) {
+  const path = pathOf(table, key);
   confirmRemoval({ method: "DELETE", path }, `Delete ${nameText(name)}?`, [make("p", "", consequence)], "Delete", () =>
     saveEdit(`Deleted ${nameText(name)}.`, () => api("DELETE", path)),
   );
@@ -139,14 +189,14 @@ async function unlessItBreaks(edits, send) {
         "danger",
       ).addEventListener("close", () => resolve(false));
     }));
-  return answer.error ? answer : isAgreed ? send() : pageError("nothing was changed");
+  return answer.error ? answer : isAgreed ? send() : { error: "cancelled", text: "" };
 }
 
-/** The members of a room, wall, preset, account or device that others can depend on. offerSource checks a room's sources. */
-const DEPENDED_ON = ["screens", "lines", "record", "by_room", "role", "rooms", "replaces", "belongs"];
-
-/** @type {(path: string, body: object) => Promise<any>} */
+/**
+ * Staff may not ask for the check, and can only edit notes.
+ * @type {(path: string, body: object) => Promise<any>}
+ */
 function checkedPut(path, body) {
   const send = () => api("PUT", path, body);
-  return DEPENDED_ON.some((member) => member in body) ? unlessItBreaks([{ method: "PUT", path, body }], send) : send();
+  return hasRole("operator") ? unlessItBreaks([{ method: "PUT", path, body }], send) : send();
 }

@@ -40,7 +40,15 @@ function serverNow() {
   return Date.now() / 1000 + model.clockOffset;
 }
 
+/**
+ * A schedule keeps its last known conflicts while the server computes them again.
+ * @param {Schedule} schedule
+ */
+const withKnownConflicts = (schedule) =>
+  schedule.conflicts_pending ? { ...schedule, conflicts: model.schedules.get(schedule.id)?.conflicts ?? [] } : schedule;
+
 function handleState(state) {
+  state.schedules = state.schedules.map(withKnownConflicts);
   for (const table of ["screens", "sources", "rooms", "salvos", "schedules", "walls"]) {
     model[table] = new Map(state[table].map((object) => [object.id, object]));
   }
@@ -89,7 +97,7 @@ function handleChange(what, object) {
     if (object.gone) {
       table.delete(object.id);
     } else {
-      table.set(object.id, object);
+      table.set(object.id, what === "schedule" ? withKnownConflicts(object) : object);
     }
   } else if (what === "surface") {
     model.surfaces = [...model.surfaces.filter(({ name }) => name !== object.name), object].sort((a, b) => natural(a.name, b.name));

@@ -1,6 +1,7 @@
 // server.js - calls of the API, and the stream that keeps the model current (docs/reference/control-api.md).
 
 const CALL_LIMIT_MS = 15000; // a switch waits 5 s for a screen, and as long for its follower
+const LONG_CALL_LIMIT_MS = 30000 + CALL_LIMIT_MS; // on a large site, the server computes a check or a week for up to 30 s
 const SILENCE_LIMIT_MS = 7000; // the server sends a heartbeat every 2 s
 const RECONNECT_MS = [250, 1000, 2000, 3000];
 

@@ -220,7 +220,7 @@ const boxNodes = (() => {
       "p",
       "",
       `This removes it from ${screenName(box)} and deletes its ${hasFiles ? "images and videos" : "settings, including any login or link"}.` +
-        `${keyboard ? ` ${deviceName(keyboard)} is removed with it.` : ""}${deviceDialogs.deskLossText(node)} You cannot undo this.`,
+        `${keyboard ? ` ${deviceName(keyboard)} is removed with it.` : ""} You cannot undo this.`,
     );
     confirmRemoval(
       edit,

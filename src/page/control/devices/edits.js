@@ -15,9 +15,7 @@ const putDevice = (device, body, text) => saveEdit(text, () => checkedPut(pathOf
  * @param {string} name
  */
 function renameDevice(device, name) {
-  const edit = { method: "PUT", path: pathOf(tableOf(device), device.id), body: { name } };
-  return saveEdit(name ? `Renamed ${deviceName(device)} to ${nameText(name)}.` : `Reset ${deviceName(device)} to its default name.`,
-    () => unlessItBreaks([edit], () => api(edit.method, edit.path, edit.body)));
+  return putDevice(device, { name }, name ? `Renamed ${deviceName(device)} to ${nameText(name)}.` : `Reset ${deviceName(device)} to its default name.`);
 }
 
 /**
@@ -57,7 +55,7 @@ function offerSource(id, rooms) {
   // Only all steps together tell which rooms lose it.
   return unlessItBreaks([...changed.map((room) => ({ method: "PUT", path: pathOf("rooms", room.name), body: change(room) })), last], async () => {
     for (const { name } of changed) {
-      const answer = await changeRecord(pathOf("rooms", name), change);
+      const answer = await changeRecord(pathOf("rooms", name), change, undefined, (path, body) => api("PUT", path, body));
       if (answer.error) {
         return answer;
       }

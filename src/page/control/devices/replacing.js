@@ -96,13 +96,6 @@ const deviceDialogs = (() => {
   }
 
   /**
-   * A computer's keyboard belongs to its video source.
-   * @param {{id: string}} source
-   */
-  const deskLossText = ({ id }) =>
-    model.screens.has(id + "-input") ? " Desks drop it from their lists, so later computers get lower numbers." : "";
-
-  /**
    * Opens the panel of `key` once an edit has succeeded.
    * @param {Promise<{error?: string}>} edit
    * @param {string} key
@@ -231,18 +224,15 @@ const deviceDialogs = (() => {
     const hint = make(
       "p",
       "",
-      `${name} will no longer be listed, and its name, number and rooms are discarded. To keep them for a spare, use Replace instead. If it comes online again, it appears as a new device.${deskLossText(gone)}${leftToDo(gone)}`,
+      `${name} will no longer be listed, and its name, number and rooms are discarded. To keep them for a spare, use Replace instead. If it comes online again, it appears as a new device.${leftToDo(gone)}`,
     );
-    /** @type {{number: null}} */
-    const body = { number: null };
-    confirmRemoval(
-      { method: "PUT", path: pathOf(tableOf(gone), gone.id), body },
-      `Remove ${name}?`,
-      [hint],
-      "Remove",
-      () => thenShow(putDevice(gone, body, `Removed ${name}.${leftToDo(gone)}`), ""),
+    /** @type {PlannedEdit} */
+    const edit = { method: "PUT", path: pathOf(tableOf(gone), gone.id), body: { number: null } };
+    const send = () => api(edit.method, edit.path, edit.body);
+    confirmRemoval(edit, `Remove ${name}?`, [hint], "Remove", () =>
+      thenShow(saveEdit(`Removed ${name}.${leftToDo(gone)}`, send), ""),
     );
   }
 
-  return { replace, remove, lossText, deskLossText };
+  return { replace, remove, lossText };
 })();

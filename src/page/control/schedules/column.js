@@ -31,7 +31,7 @@ function nextRunLine(today) {
 function createScheduleRow({ id }) {
   const enabled = savingField(switchInput(), (/** @type {boolean} */ isEnabled) =>
     saveEdit(`${isEnabled ? "Enabled" : "Disabled"} ${nameText(id)}.`, () =>
-      api("PUT", pathOf("schedules", id), { enabled: isEnabled }),
+      checkedPut(pathOf("schedules", id), { enabled: isEnabled }),
     ),
   );
   const open = nest(

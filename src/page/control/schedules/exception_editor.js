@@ -175,19 +175,8 @@ function exceptionRunFields({ schedules }) {
 
 /** @param {ExceptionDate} exception */
 function confirmDeleteException({ date, name }) {
-  openDialog(
-    `Delete ${nameText(name)}?`,
-    [
-      make(
-        "p",
-        "",
-        `Its skipped, moved and extra runs are deleted. The schedules will run as usual on ${localTimeText(date)}.`,
-      ),
-    ],
-    "Delete",
-    () => saveEdit(`Deleted ${nameText(name)}.`, () => api("DELETE", pathOf("exceptions", date))),
-    "danger",
-  );
+  const text = `Its skipped, moved and extra runs are deleted. The schedules will run as usual on ${localTimeText(date)}.`;
+  confirmDelete("exceptions", date, text, name);
 }
 
 /**

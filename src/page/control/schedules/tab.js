@@ -44,7 +44,10 @@ async function refreshWeek() {
     return;
   }
   tab.isLoading = true;
-  const [week, dates] = await Promise.all([api("GET", query ? "/week?" + query : "/week"), api("GET", "/exceptions")]);
+  const [week, dates] = await Promise.all([
+    api("GET", query ? "/week?" + query : "/week", undefined, LONG_CALL_LIMIT_MS),
+    api("GET", "/exceptions"),
+  ]);
   const failure = [week, dates].find(({ error }) => error);
   Object.assign(
     tab,
@@ -191,7 +194,7 @@ function scheduleBars() {
   if (troubled.length === 0) {
     return [];
   }
-  const names = fewText(troubled.map(({ name }) => nameText(name)));
+  const names = fewText(troubled.map(({ name }) => scheduleText(name)));
   const text =
     troubled.length === 1
       ? `Schedule ${names}: ${plain(troubled[0].problem)}.`

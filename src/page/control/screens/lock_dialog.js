@@ -47,7 +47,7 @@ async function unlockScreens(screens, reason) {
  */
 async function runsStoppedByLock(screens) {
   /** @type {{runs?: LockedRun[]}} */
-  const { runs } = await api("PUT", "/locks", { screens, minutes: Math.max(...LOCK_MINUTES), dry: true });
+  const { runs } = await apiCheck("PUT", "/locks", { screens, minutes: Math.max(...LOCK_MINUTES), dry: true });
   return runs?.sort((a, b) => a.time - b.time) ?? null;
 }
 
