@@ -75,7 +75,8 @@ def remove_a_listed_computer(venue, admin, box, removed, kept):
     admin.wait_text(".box-panel", "Camera or stream")
     admin.press("More actions for this device")
     admin.press("Remove")
-    admin.wait_text("dialog[open]", "Till keyboard is removed with it. Desks drop it from their lists")
+    admin.wait_text("dialog[open]", "Till keyboard is removed with it.")
+    admin.wait_text("dialog[open]", "These desks will lose a computer, so later ones get lower numbers: Bar TV.")
     admin.does(SUBMIT, answer="Done Removed Till")
     wait_for("the desk's new list", lambda: driver(box, f"{box.id}-input")["computers"] == [kept])
 

@@ -62,8 +62,12 @@ static inline void facts_add(json_t *facts, json_t *words, json_t *value)
     json_t *inner = NULL;
     size_t i = 0;
 
+    /* The server holds a channel for as long as a skipped or delayed screen shows it. */
+    bool is_derived =
+        yk_text_is(table, "schedule_deferrals") && json_is_null(json_object_get(value, "own"));
+
     json_object_foreach (value, member, inner) {
-        if (!facts_ignore(table, member)) {
+        if (!is_derived && !facts_ignore(table, member)) {
             json_t *longer = json_copy(words);
 
             json_array_append_new(longer, json_string(member));
@@ -177,8 +181,13 @@ static inline bool fact_is_kept(json_t *fact, const json_t *after, const struct 
     } else if (renaming != NULL) {
         sscanf(renaming, "'name':'%64[^']", name);
     }
+
+    /* A fallback that still names the old source is lost. */
+    bool names_gone =
+        yk_text_is(fact_word(fact, 0), "devices") && yk_text_is(fact_value(fact), edit->gone);
+
     /* A preset, its schedule and the members that name them can have the same word. */
-    for (size_t i = 0; i < json_array_size(fact); i++) {
+    for (size_t i = names_gone ? json_array_size(fact) - 1 : 0; i < json_array_size(fact); i++) {
         json_t *changed = json_copy(fact);
 
         if (yk_text_is(fact_word(fact, i), old)) {

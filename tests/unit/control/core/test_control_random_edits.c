@@ -727,11 +727,12 @@ static const char *random_date_changes(const char *date)
 static void configure_site(void)
 {
     store_usb_nodes();
+    /* No name may equal an ID, or that ID would select the replacement that gets the name. */
+    try_call("root PUT /screens/spare {'name':'Reserve'}");
     for (size_t i = 0; i < COUNT(screens); i++) {
         configure_screen(screens[i]);
     }
     for (size_t i = 0; i < COUNT(sources); i++) {
-        /* Or the ID of a replaced source would be its successor's name. */
         try_call(text("root PUT /sources/%s {'name':'Feed %zu'}", sources[i], i));
         try_call(text("root PUT /sources/%s {'note':'Rack "
                       "%zu','preview':%s,'favourites':[{'channel':'7','name':'News'}]}",
