@@ -79,9 +79,8 @@ def test_the_check_names_a_wall_that_staff_lose_and_the_settings_that_a_replacem
 def test_the_check_names_the_dates_and_skips_of_a_schedule(lab: Lab) -> None:
     venue = Venue(lab, ROOMS, SOURCES, real=False)
     open_schedules(venue)
-    closed, party = (day["date"] for day in venue.control.call("GET", "/week?date=2035-06-04")["days"][:2])
-    venue.put("exceptions", closed, name="Closed", changes=[{"schedule": "Open", "times": []}])
-    venue.put("exceptions", party, name="Party", changes=[{"salvo": "Close", "times": ["20:00"]}])
+    venue.put("exceptions", "2035-06-04", name="Closed", changes=[{"schedule": "Open", "times": []}])
+    venue.put("exceptions", "2035-06-05", name="Party", changes=[{"salvo": "Close", "times": ["20:00"]}])
     venue.put("schedules", "Close", times=["23:00", "11:00"])
     venue.control.call("POST", "/schedules/Close/skip", {})
     with venue.page("admin", "admin") as admin:
@@ -94,7 +93,7 @@ def test_the_check_names_the_dates_and_skips_of_a_schedule(lab: Lab) -> None:
         )
 
         press(admin, ".schedule-row:has([aria-label='Open enabled']) button", "Delete schedule")
-        admin.wait_text(WARNING, f"These exception dates will no longer apply to this schedule: Closed ({closed}).")
+        admin.wait_text(WARNING, "These exception dates will no longer apply to this schedule: Closed (4 Jun 2035).")
         admin.press("Cancel")
 
         admin.run("confirmDelete('salvos', 'Close', '')")

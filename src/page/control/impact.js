@@ -36,6 +36,10 @@ const lostSettingsText = ({ name, settings }) =>
   `${nameText(name)} (${settings.map((key) => SETTING_LABELS[key] ?? key).join(", ")})`;
 
 /** @type {(item: Dependent) => string} */
+const lostDateText = ({ name, date }) =>
+  `${nameText(name)} (${new Date(date).toLocaleDateString("en-GB", { dateStyle: "medium", timeZone: "UTC" })})`;
+
+/** @type {(item: Dependent) => string} */
 function lostScreensText(item) {
   const { lost, total, partly, only_for: onlyFor } = item;
   const isComplete = lost === total && partly === 0;
@@ -65,11 +69,7 @@ const IMPACT_LINES = [
   ["link", "These devices will lose their link"],
   ["setting", "These devices will lose settings", lostSettingsText],
   ["desk", "These desks will lose a computer, so later ones get lower numbers"],
-  [
-    "date",
-    "These exception dates will no longer apply to this schedule",
-    ({ name, date }) => `${nameText(name)} (${date})`,
-  ],
+  ["date", "These exception dates will no longer apply to this schedule", lostDateText],
   ["deferral", "These schedules will lose a skip or a delay"],
   ["account", "These accounts will lose a room"],
   ["kept-source", "These screens keep showing a source that their room will not offer, until you switch them"],
