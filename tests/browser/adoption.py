@@ -82,7 +82,7 @@ def replace_on_a_phone(venue, admin):
     admin.tap("Replace")
     admin.tap("Use a new box")
     admin.wait("the offline screen is chosen", lambda: admin.run("return byId('adopt-replaces')?.value") == "bar-tv-1")
-    equal(admin.run(TYPED), ["", "", "Hall"], "the fields for the next box")
+    equal(admin.run(TYPED), ["", "TV 1", "Bar"], "the fields for a replacement")
     admin.tap("Box without a TV")
     admin.tap("Download yoke.txt")
     file = venue.lab.dir / "yoke.txt"

@@ -26,6 +26,8 @@ const boxAdoption = (() => {
   let isRunning = false;
   /** @type {(() => string) | null} gives the screen to replace, until the server knows which are offline */
   let findReplaced = null;
+  /** @type {string[] | null} the name and room that were typed, while the fields show those of the replaced screen */
+  let typedPlace = null;
 
   const isChecking = () =>
     Boolean(findReplaced || replaces.value) &&
@@ -44,12 +46,25 @@ const boxAdoption = (() => {
     return model.boxes?.problem ? "Boxes cannot be found automatically." : "No new box has been found yet.";
   }
 
+  function renderPlace() {
+    const replaced = findDevice(replaces.value);
+    name.disabled = room.disabled = replaces.value !== "" || isChecking();
+    if (name.disabled) {
+      typedPlace ??= [name.value, room.value];
+      [name.value, room.value] = [replaced?.name ?? "", replaced?.room ?? ""];
+    } else if (typedPlace) {
+      [name.value, room.value] = typedPlace;
+      typedPlace = null;
+    }
+  }
+
   function render() {
     if (dialog?.open) {
       if (!isRunning) {
         // the box stops announcing itself before the adoption ends
         setText(discovery, discoveryText());
         renderReplaces();
+        renderPlace();
         setText(losses, deviceDialogs.lossText(findDevice(replaces.value)));
       }
       setText(
@@ -62,7 +77,6 @@ const boxAdoption = (() => {
       );
       setText(dialog.querySelector("form > .toolbar > .button"), isRunning ? "Close" : "Cancel");
       setUsable(dialog.querySelector("#adopt-submit"), !isRunning);
-      name.disabled = room.disabled = replaces.value !== "" || isChecking();
     }
   }
 
@@ -91,6 +105,7 @@ const boxAdoption = (() => {
       [code, name, replaces, address].forEach((field) => {
         field.value = "";
       }); // the next box is often in the same room
+      typedPlace = null;
       setText(fileResult, "");
       say("Adopted " + nameText(screen?.name ?? id), "The box is now a screen.", "good");
     }
@@ -123,6 +138,7 @@ const boxAdoption = (() => {
       });
     }
     renderReplaces();
+    renderPlace();
     const place = replaces.value
       ? { replaces: replaces.value }
       : { name: name.value.trim() || null, room: room.value.trim() || null };
