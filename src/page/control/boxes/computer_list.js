@@ -7,6 +7,9 @@ const computerName = (id) => sourceName(id) + (model.sources.has(id) ? "" : " (n
 function computerList(stored) {
   const ids = [...stored];
   const [list, select] = [make("ol", "computer-list"), make("select")];
+  /** @type {Device | undefined} */
+  let screen;
+  const wanted = () => (select.value ? [...ids, select.value] : ids);
 
   /** @type {(id: string, index: number) => HTMLElement} */
   function row(id, index) {
@@ -46,20 +49,23 @@ function computerList(stored) {
   }
 
   const include = button("Add to list", () => {
-    ids.push(select.value);
-    render();
+    if (select.value) {
+      ids.push(select.value);
+      render();
+    }
     select.focus();
   });
 
   function render() {
-    const others = sourceList().filter((/** @type {Device} */ { id, kind }) => kind !== "usb" && !ids.includes(id));
-    list.replaceChildren(...ids.map(row));
-    setOptions(
-      select,
-      others.length > 0
-        ? others.map((/** @type {Device} */ { id }) => [id, computerName(id)])
-        : [["", "No more sources"]],
+    const chosen = select.value;
+    const others = idsOf(sourceList().filter((/** @type {Device} */ { kind }) => kind !== "usb")).filter(
+      (/** @type {string} */ id) => !ids.includes(id) && (!screen || canDecode(screen, id)),
     );
+    list.replaceChildren(...ids.map(row));
+    setOptions(select, [
+      ["", others.length > 0 ? "Select a computer" : "No more sources"],
+      ...others.map((/** @type {string} */ id) => [id, computerName(id)]),
+    ]).value = others.includes(chosen) ? chosen : "";
     include.disabled = others.length === 0;
   }
 
@@ -67,6 +73,10 @@ function computerList(stored) {
   render();
   return {
     root: forMember("computers", checkGroup("Computers", list, nest(make("div", "computer-choice"), select, include))),
-    read: () => (String(ids) === String(stored) ? {} : { computers: ids }),
+    offer({ nodes }) {
+      screen = findDevice(nodes.find(({ type }) => type === "screen")?.id);
+      render();
+    },
+    read: () => (String(wanted()) === String(stored) ? {} : { computers: wanted() }),
   };
 }
