@@ -29,13 +29,19 @@ const boxAppliances = (() => {
       ({ device, removed, network }) => device === host && !removed && network === devicesOn(box)[0]?.network,
     );
 
+  /** @type {(appliance: Appliance) => string | undefined} the address that its node still has, if that is another */
+  function formerHost({ id, host, added }) {
+    const known = added ? findDevice(id)?.device : undefined;
+    return known === host ? undefined : known;
+  }
+
   /** @type {(appliance: Appliance) => ReviewRow} */
   function reviewRow(appliance) {
     const { id, host, mac, added, listed, problem } = appliance;
     const draft = drafts.get(mac ?? host);
     const row = {
       appliance,
-      chosen: checkbox(!added && !listed && !problem),
+      chosen: checkbox(!problem && (Boolean(formerHost(appliance)) || (!added && !listed))),
       role: selectOf(ROLES, appliance.role ?? draft?.role.value),
       name: forMember(
         host,
@@ -80,6 +86,7 @@ const boxAppliances = (() => {
       appliance.role ? role.selectedOptions[0].text : role,
       make("small", "", facts),
       channel,
+      formerHost(appliance) ? make("p", "form-warning", `Moved from ${plain(formerHost(appliance))}.`) : "",
       appliance.problem ? make("p", "form-warning", sentence("it " + appliance.problem)) : "",
     );
     return [labelled(plain(appliance.host), chosen), device, name, room];
@@ -88,8 +95,22 @@ const boxAppliances = (() => {
   /** @type {(row: ReviewRow) => boolean} */
   const isNewSource = ({ appliance, role }) => role.value === "source" && !appliance.added && !appliance.listed;
 
-  /** @type {(rows: ReviewRow[], ids: string[], availability: Availability) => Promise<FormAnswer>} */
-  async function assignRooms(rows, ids, availability) {
+  /**
+   * A box knows no rooms, and would refuse a name that screens in other rooms have. The server gives it after the import.
+   * @type {(row: ReviewRow, rows: ReviewRow[]) => boolean}
+   */
+  function isNamedLater(row, rows) {
+    const placeOf = (/** @type {ReviewRow} */ { name, room }) => ({ name: name.value.trim(), room: room.value.trim() });
+    const own = placeOf(row);
+    const receivers = rows.filter((other) => other !== row && other.role.value === "screen");
+    const others = [...screenList(), ...receivers.map(placeOf)];
+    const rooms = others.filter(({ name }) => name === own.name).map(({ room }) => foldName(room ?? ""));
+    const isNewInRoom = row.role.value === "screen" && !row.appliance.added && own.room !== "";
+    return isNewInRoom && own.name !== "" && rooms.length > 0 && !rooms.includes(foldName(own.room));
+  }
+
+  /** @type {(rows: ReviewRow[], ids: string[], namedLater: ReviewRow[], availability: Availability) => Promise<FormAnswer>} */
+  async function assignPlaces(rows, ids, namedLater, availability) {
     const devices = rows
       .map(({ room, role }, index) => ({
         id: ids[index],
@@ -97,18 +118,28 @@ const boxAppliances = (() => {
         room: role.value === "screen" && room.value.trim(),
       }))
       .filter(({ room }) => room);
-    const answer = devices.length > 0 ? await api("PUT", "/devices", { devices }) : {};
-    return answer.error ? answer : availability.offer(ids.filter((_, index) => isNewSource(rows[index])));
+    const answers = [devices.length > 0 ? await api("PUT", "/devices", { devices }) : {}];
+    for (const [index, row] of rows.entries()) {
+      const screen = model.screens.get(ids[index]);
+      if (namedLater.includes(row)) {
+        answers.push(await api("PUT", pathOf("screens", ids[index]), { name: row.name.value.trim() }));
+      } else if (screen?.room && !row.room.value.trim()) {
+        answers.push(await moveScreen(screen, null));
+      }
+    }
+    answers.push(await availability.offer(ids.filter((_, index) => isNewSource(rows[index]))));
+    return answers.find(({ error }) => error) ?? {};
   }
 
   /** @type {(box: string, rows: ReviewRow[], isForced: boolean, availability: Availability) => Promise<FormAnswer>} */
   async function importRows(box, rows, isForced, availability) {
-    const appliances = rows.map(({ appliance: { id, host, mac, added, name: known }, name, role, channel }) => ({
+    const namedLater = rows.filter((row) => isNamedLater(row, rows));
+    const appliances = rows.map(({ appliance: { id, host, mac, added, name: known }, name, role, channel }, index) => ({
       id,
       host,
       mac,
       added,
-      name: added ? known : name.value.trim() || null,
+      name: added ? known : namedLater.includes(rows[index]) ? null : name.value.trim() || null,
       role: role.value || null,
       channel: channel.hidden || channel.value === "" ? null : Number(channel.value),
       switching: mode.value || null,
@@ -120,8 +151,8 @@ const boxAppliances = (() => {
       const lacksChannel = row && needsChannel(row) && row.channel.value === "";
       return { ...answer, field: (lacksChannel ? row.channel : row?.name)?.dataset.member };
     }
-    const rooms = await assignRooms(rows, idsOf(answer.imported), availability);
-    const remaining = rooms.error ? `Set their rooms under Devices. ${sentence(rooms.text)}` : "";
+    const rooms = await assignPlaces(rows, idsOf(answer.imported), namedLater, availability);
+    const remaining = rooms.error ? `Check their rooms and names under Devices. ${sentence(rooms.text)}` : "";
     say("Imported " + count(rows.length, "appliance"), remaining, rooms.error ? "bad" : "good");
     rows.forEach(({ appliance }) => drafts.delete(appliance.mac ?? appliance.host));
     boxPanel.reload();
@@ -144,7 +175,7 @@ const boxAppliances = (() => {
     const hint = make(
       "p",
       "quiet",
-      "Appliances that have a problem, or were added before, are not selected. Importing one again updates its address.",
+      "New appliances, and those that have moved, are selected unless they have a problem. Importing one again updates its address.",
     );
     const modeHint = make(
       "p",
