@@ -256,6 +256,7 @@ def edit_wall(site: Site, admin: Person) -> None:
 def edit_box_source(site: Site, admin: Person) -> None:
     open_device(admin, site.other)
     with dialog(admin, "Change", "Cancel"):
+        admin.find("[data-member=seconds]")
         node = next(node for node in site.call("GET", f"/boxes/{site.box.id}")["nodes"] if node["id"] == site.other)
         site.call("PUT", f"/boxes/{site.box.id}/nodes/{site.other}", {"revision": node["revision"], "seconds": 30})
         write(admin, "[data-member=seconds]", "20")

@@ -2,6 +2,12 @@
 const boxNodes = (() => {
   const LISTED_WITHIN_MS = 10000;
   const POLL_MS = 100;
+  const UNKNOWN_BOX = /** @type {BoxDescription} */ ({
+    nodes: [],
+    capture_devices: [],
+    sound_inputs: [],
+    usb_devices: [],
+  });
 
   /** @type {(type: NodeType, form: NodeForm) => HTMLDialogElement} */
   const openForm = (type, form) =>
@@ -61,7 +67,10 @@ const boxNodes = (() => {
       }
     }
     warning.setAttribute("role", "status");
-    select.addEventListener("change", check);
+    select.addEventListener("change", () => {
+      fields.offer?.(UNKNOWN_BOX); // the same port of another box has another device
+      check();
+    });
     setHidden(root, !type.needs);
     check();
     return root;

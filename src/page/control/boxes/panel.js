@@ -21,6 +21,7 @@ const boxPanel = (() => {
 
   /** @param {string} [focusedMember] */
   async function change(focusedMember) {
+    reload(); // somebody else may have changed the node or the hardware
     const { box, device, request } = shown;
     const description = await request;
     if (shown?.device.id !== device.id || document.querySelector("dialog[open]")) {
@@ -35,7 +36,6 @@ const boxPanel = (() => {
         description.error ? sentence(description.text) : "It was not set up in the web UI.",
         "bad",
       );
-      reload();
     }
   }
 
