@@ -396,7 +396,7 @@ const NODE_TYPES = (() => {
         ),
       );
     };
-    return { root, offer, read: () => (String(picked()) === String([...devices].sort()) ? {} : { devices: picked() }) };
+    return { root, offer, read: () => ({ devices: picked() }) }; // the same ports may have other devices by now
   }
 
   /** @param {Stored} stored */

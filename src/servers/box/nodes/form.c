@@ -72,8 +72,9 @@ static bool check_field(struct yk_box_form *form, size_t field,
     const json_t *given = json_object_get(request->arguments, name);
     struct yk_box_value *value = (void *)((char *)form + fields[field].offset);
 
+    /* The same USB ports may have other devices by now. */
     if (!value->is_given || (value == &form->picture && value->text == NULL) ||
-        json_equal(stored, given)) {
+        (value != &form->devices && json_equal(stored, given))) {
         *value = (struct yk_box_value){0};
         return true;
     }
