@@ -185,19 +185,21 @@ const NODE_TYPES = (() => {
 
   /**
    * The box sends a stored login or token only to the scheme, host and port that it was entered for.
+   * tests/browser/rules.json has the cases for both sides.
    * @type {(stored: Stored, address: Field, name: string, secret: NodeFields) => NodeFields}
    */
   function otherHostWarning(stored, { control }, name, secret) {
     const root = make("p", "form-warning");
+    const comparable = (/** @type {string} */ origin) =>
+      name === "token" ? origin.toLowerCase().replace(/^(http:.*):80$|^(https:.*):443$/, "$1$2") : origin;
     control.addEventListener("input", () => {
-      const [, scheme = "", host] = /^([a-z]+:\/\/)(?:[^/?#]*@)?([^/?#]*)/i.exec(control.value.trim()) ?? [];
-      const isKept = !control.value.trim() || scheme.toLowerCase() + host === stored.host;
-      setText(
-        root,
-        isKept
-          ? ""
-          : `Saving deletes the stored ${name}, because it must not go to another host. Enter it again if this address needs it.`,
-      );
+      const url = control.value.trim();
+      const [, scheme = "", login, host] = /^(?:page:)?([a-z]+:\/\/)([^/?#]*@)?([^/?#]*)/i.exec(url) ?? [];
+      const isKept = !url || (!login && comparable(scheme.toLowerCase() + host) === comparable(stored.host));
+      const reason = login
+        ? "this address has a login of its own."
+        : "it must not go to another host. Enter it again if this address needs it.";
+      setText(root, isKept ? "" : `Saving deletes the stored ${name}, because ${reason}`);
       secret.root.querySelectorAll("input").forEach((input) => (input.placeholder = isKept ? "Unchanged" : "Optional"));
     });
     return { root, read: () => ({}) };
@@ -347,7 +349,9 @@ const NODE_TYPES = (() => {
       ...hardwareOptions(box.sound_inputs),
     ]);
     const lowDelay = flag(stored, "low_delay", "Low delay: for a mouse or a game; needs a sound input");
-    const isComputer = () => stored.has_own_size || offered.nodes.some(({ id }) => id === stored.id + "-input");
+    // The box's rule, which has cases in tests/browser/rules.json. A new source has no keyboard yet.
+    const isComputer = () =>
+      stored.id ? offered.nodes.some(({ id }) => id === stored.id + "-input") : stored.has_own_size;
     const followSound = () => {
       lowDelay.control.checked ||= lowDelay.control.disabled && isComputer(); // it gets its first sound
       lowDelay.control.disabled = sound.control.value === "";
