@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/box_id.h"
 #include "base/duration.h"
 #include "base/refusal.h"
 #include "diagnosis/decoding.h"
@@ -197,6 +198,14 @@ static void describe_silence(const struct writer *writer, const struct yk_peer *
               is_wider ? yk_fault_info(fault)->detail : "");
 }
 
+/* Like yk_label, but without a generated ID if the source has a name. */
+static const char *source_label(char out[YK_LABEL_MAX], const struct yk_peers *peers,
+                                const struct yk_id *id)
+{
+    return yk_is_generated_id(id->text) ? yk_name_of(out, peers, id, id->text)
+                                        : yk_label(out, peers, id);
+}
+
 /* Describes what is wrong with the producer that a consumer waits for. False when nothing is. */
 static bool producer_missing(const struct writer *writer, const struct yk_peer *peer)
 {
@@ -204,7 +213,7 @@ static bool producer_missing(const struct writer *writer, const struct yk_peer *
     const struct yk_peer *producer = yk_peers_find(&writer->site->peers, id);
     char label[YK_LABEL_MAX], age[32];
 
-    yk_label(label, &writer->site->peers, id);
+    source_label(label, &writer->site->peers, id);
     if (producer == NULL) {
         PUT(writer, "%s is offline", label);
     } else if (producer->presence != YK_PRESENCE_LIVE) {
@@ -288,7 +297,7 @@ static void describe_source(const struct writer *writer, const struct yk_peer *s
     char label[YK_LABEL_MAX];
     bool works = source->state == YK_STATE_ACTIVE || yk_usb_is_partial(source);
 
-    PUT(writer, "source %s %s", yk_label(label, &writer->site->peers, &source->entry.id),
+    PUT(writer, "source %s %s", source_label(label, &writer->site->peers, &source->entry.id),
         source->state == YK_STATE_PENDING ? "is not ready"
         : works                           ? "is degraded"
                                           : "has failed");
@@ -324,7 +333,7 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
         !yk_can_decode(peer, source)) {
         struct yk_misfit misfit = yk_decoding_refusal(peer, source);
 
-        PUT(writer, "cannot decode %s: %s", yk_label(label, peers, &peer->pairing.producer),
+        PUT(writer, "cannot decode %s: %s", source_label(label, peers, &peer->pairing.producer),
             misfit.cause);
         if (misfit.remedy[0] != '\0') {
             advise(writer, misfit.remedy);
@@ -339,7 +348,7 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
         return true;
     }
     if (fault == YK_FAULT_OTHER_NETWORK && !writer->verdict->is_on_box) {
-        PUT(writer, "cannot show %s: %s", yk_label(label, peers, &peer->pairing.producer),
+        PUT(writer, "cannot show %s: %s", source_label(label, peers, &peer->pairing.producer),
             yk_reach_refusal(yk_formats_of(source)));
         return true;
     }
@@ -396,7 +405,7 @@ static void describe(const struct writer *writer, const struct yk_peer *peer)
 
         silent.fault = YK_FAULT_SOURCE_SILENT;
         PUT(writer, "no screen receives the stream of %s",
-            yk_label(label, &writer->site->peers, &verdict->node));
+            source_label(label, &writer->site->peers, &verdict->node));
         advise(writer, yk_verdict_remedy(&silent).text);
     } else if (verdict->is_inherited && verdict->fault != YK_FAULT_SOURCE_OFFLINE) {
         describe_source(writer, source);

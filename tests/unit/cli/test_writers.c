@@ -525,6 +525,22 @@ START_TEST(a_port_of_an_empty_source_says_so_and_is_no_problem)
 }
 END_TEST
 
+START_TEST(a_source_with_a_generated_id_is_called_by_its_name)
+{
+    struct yk_frame source = cli_producer("box-1a2b3c4d-menu", "Menu", YK_KIND_HDMI, "{}");
+    struct yk_frame screen =
+        cli_consumer("tv", "", YK_STATE_PENDING, "box-1a2b3c4d-menu", 1, "op-a");
+
+    source.as.ann.state = YK_STATE_ERROR;
+    screen.as.ann.faults = YK_FAULTS(YK_FAULT_NO_STREAM);
+    cli_rig_fini(&rig);
+    cli_rig_init(&rig);
+    cli_hear(&rig, source);
+    cli_hear(&rig, screen);
+    ck_assert_ptr_nonnull(strstr(trouble_of("tv"), "source Menu has failed"));
+}
+END_TEST
+
 START_TEST(a_skipped_device_does_not_fail_its_source)
 {
     static const char media[] = "{\"busids\":[\"1-1\"],\"host\":\"10.0.0.1\",\"port\":3240}";
@@ -613,6 +629,7 @@ int main(void)
         a_warning_is_not_reported_as_no_problems,
         a_problem_without_a_code_is_a_warning_too,
         a_port_of_an_empty_source_says_so_and_is_no_problem,
+        a_source_with_a_generated_id_is_called_by_its_name,
         a_skipped_device_does_not_fail_its_source,
         usb_ports_are_not_called_screens,
         NULL,
