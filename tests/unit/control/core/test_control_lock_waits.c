@@ -225,8 +225,8 @@ START_TEST(it_is_missed_after_12_hours)
         POSTED("");
         pass_from("2027-01-16T13:00Z");
         ck_assert_str_eq(LAST("close", "result"), "missed");
-        POSTED("problem schedule-failed  / ");
-        MENTIONS(last_text(), "a screen was still locked after 12 h");
+        POSTED("problem schedule-failed  / tv-1");
+        MENTIONS(last_text(), "a screen was still locked after 12 h; affects 1 screen (TV 1)");
         trace_reach("2027-01-16T14:00Z");
         SENT("");
         ck_assert(is_on("tv-1"));

@@ -362,13 +362,35 @@ void yk_alert_start_text(char out[YK_REFUSAL_MAX], const json_t *alert)
     yk_append(out, YK_REFUSAL_MAX, "; ", "%s", yk_text_of(alert, "remedy"));
 }
 
-void yk_alert_end_text(char out[YK_REFUSAL_MAX], const json_t *alert, const json_t *remaining)
+static void append_removed(char out[YK_REFUSAL_MAX], const struct yk_control *control,
+                           const json_t *nodes)
+{
+    json_t *removed = json_array();
+    char names[NAMES_SIZE];
+
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        const char *id = yk_text_of(json_array_get(nodes, i), "id");
+
+        if (yk_device_find(control, id) == NULL || yk_is_removed(control, id)) {
+            json_array_append(removed, json_array_get(nodes, i));
+        }
+    }
+    if (json_array_size(removed) > 0) {
+        yk_append(out, YK_REFUSAL_MAX, "; ", "%s %s removed", list_names(names, removed),
+                  json_array_size(removed) == 1 ? "was" : "were");
+    }
+    json_decref(removed);
+}
+
+void yk_alert_end_text(char out[YK_REFUSAL_MAX], const struct yk_control *control,
+                       const json_t *alert, const json_t *remaining)
 {
     size_t count = json_array_size(remaining);
 
     out[0] = 0;
     yk_append(out, YK_REFUSAL_MAX, "", "%s: %s", count > 0 ? "partly resolved" : "resolved",
               yk_text_of(alert, "summary"));
+    append_removed(out, control, json_object_get(alert, "nodes"));
     if (count > 0) {
         yk_append(out, YK_REFUSAL_MAX, "; ", "%zu of %zu devices still %s a problem", count,
                   json_array_size(json_object_get(alert, "nodes")), count == 1 ? "has" : "have");

@@ -18,6 +18,7 @@ json_t *yk_alert_keys(const json_t *alert);
 /* Write the sentence for its start, and for its end. `remaining` lists the IDs of its nodes that
  * still have a problem. */
 void yk_alert_start_text(char out[YK_REFUSAL_MAX], const json_t *alert);
-void yk_alert_end_text(char out[YK_REFUSAL_MAX], const json_t *alert, const json_t *remaining);
+void yk_alert_end_text(char out[YK_REFUSAL_MAX], const struct yk_control *control,
+                       const json_t *alert, const json_t *remaining);
 /* Returns the new string "SITE: TEXT", in which no name can be a mention or a disguised link. */
 json_t *yk_chat_text(const char *site, const char *text);

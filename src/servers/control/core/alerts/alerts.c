@@ -102,7 +102,7 @@ static void close_alert(struct yk_control *control, struct yk_problem_report *re
     json_t *remaining = yk_report_remaining(report, YK_OUTLET_ALERTS);
     char text[YK_REFUSAL_MAX];
 
-    yk_alert_end_text(text, alert, remaining);
+    yk_alert_end_text(text, control, alert, remaining);
     if (report->members[0]->found.is_idle) {
         yk_append(text, sizeof text, "; ", "no TV shows it any more");
     }

@@ -7,6 +7,7 @@
 #include "control/core/schedules/lost_screens.h"
 #include "control/core/schedules/run_channels.h"
 #include "control/core/schedules/run_power.h"
+#include "control/core/schedules/schedule_report.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/unanswered.h"
 
@@ -96,6 +97,21 @@ struct last_run {
     char key[YK_SURVEY_KEY_SIZE];
 };
 
+static void add_screens(const struct yk_control *control, struct yk_alert_finding *finding,
+                        json_t *screens)
+{
+    const char *id = NULL;
+    json_t *value = NULL;
+
+    json_object_foreach (screens, id, value) {
+        const struct yk_device *device = yk_device_find(control, id);
+
+        if (device != NULL && device->role == YK_ROLE_CONSUMER) {
+            json_array_append_new(finding->screens, json_string(id));
+        }
+    }
+}
+
 static void note_failure(const struct yk_control *control, struct yk_tracker *tracker,
                          const struct last_run *run)
 {
@@ -114,6 +130,7 @@ static void note_failure(const struct yk_control *control, struct yk_tracker *tr
         json_sprintf("run the preset %s by hand if it is still needed", run->preset));
 
     finding->is_urgent = run->is_overdue;
+    add_screens(control, finding, json_object_get(run->progress, YK_MISSED_SCREENS));
 }
 
 /* A partial run is a failure only if it was incomplete. Otherwise its screens were locked, changed
@@ -124,8 +141,6 @@ static void note_incomplete(struct yk_control *control, struct yk_tracker *track
     const json_t *incomplete = json_object_get(run->progress, "incomplete");
     bool is_partial = has_result(run->row, YK_RUN_PARTIAL);
     char key[YK_SURVEY_KEY_SIZE] = "";
-    const char *screen = NULL;
-    json_t *value = NULL;
 
     yk_append(key, sizeof key, "", "%s %" JSON_INTEGER_FORMAT, run->key,
               incomplete != NULL ? yk_integer_of(incomplete, "since")
@@ -143,11 +158,7 @@ static void note_incomplete(struct yk_control *control, struct yk_tracker *track
 
     finding->is_urgent = incomplete != NULL && run->is_overdue;
     add_missed_channels(control, finding, missed);
-    json_object_foreach (json_object_get(incomplete, "screens"), screen, value) {
-        if (yk_device_find(control, screen) != NULL) {
-            json_array_append_new(finding->screens, json_string(screen));
-        }
-    }
+    add_screens(control, finding, json_object_get(incomplete, "screens"));
 }
 
 static void survey_schedule(struct yk_control *control, struct yk_tracker *tracker,

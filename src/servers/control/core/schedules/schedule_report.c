@@ -24,6 +24,7 @@ static json_t *set_last(struct yk_control *control, const struct yk_schedule *sc
 
     yk_history_keep_last(control, schedule->serial);
     json_object_set_new(yk_schedule_save_progress(control, schedule), "last", last);
+    json_object_del(yk_schedule_save_progress(control, schedule), YK_MISSED_SCREENS);
     yk_record_show(control, YK_SCHEDULES, schedule->name);
     return last;
 }

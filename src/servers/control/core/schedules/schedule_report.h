@@ -4,6 +4,9 @@
 #include "control/core/schedules/agenda.h"
 #include "control/core/switching/switch.h"
 
+/* In a schedule's progress: {SCREEN: true} if its last run is a delayed part that was missed. */
+#define YK_MISSED_SCREENS "missed_screens"
+
 /* These two also save the schedule's `handled`. The first takes over `text`. */
 void yk_report_not_run(struct yk_control *control, const struct yk_schedule *schedule,
                        const struct yk_due_run *run, enum yk_run_result result, json_t *text);
