@@ -40,22 +40,18 @@ def check_update_from_current(venue: Venue, anna: Person) -> None:
     with dialog(anna, "Update from current", "Update"):  # the schedule loses nothing, so there is no question
         anna.wait_text("dialog", "Whatever is not ticked is removed from the preset")
         take_shot(anna, "update-from-current")
-    expected = {
-        "room:Bar": (None, {"message": MESSAGE}),
-        TVS[0]: ("news", {"captions": True}),
-        TVS[1]: ("news", None),
-        TVS[2]: ("news", None),
-    }
+    expected = {"room:Bar": ("news", {"message": MESSAGE}), TVS[0]: (None, {"captions": True})}
     equal(lines(), expected, "the lines, without power")
     equal(anna.run("return puts"), 1, "the requests that saved them")
 
     with dialog(anna, "Update from current", "Update"):
         anna.press(POWER_BOX)
-    equal(sorted(lines()[TVS[0]][1] or {}), ["captions", "mute", "power", "volume"], "the settings, with power")
+    equal(sorted(lines()["room:Bar"][1] or {}), ["message", "mute", "power", "volume"], "the settings, with power")
 
     with dialog(anna, "Update from current", "Save anyway"):
         press(anna, POWER_BOX, "TV 3", "Update")
         anna.wait_text("dialog", "These schedules will stop working: Night")
+        anna.wait_text("dialog", "The preset will lose these settings: mute, power, volume.")
     expected = {TVS[0]: ("news", {"message": MESSAGE, "captions": True}), TVS[1]: ("news", {"message": MESSAGE})}
     equal(lines(), expected, "the lines, without a box and a screen")
 

@@ -88,8 +88,8 @@ def test_a_preset_is_edited_previewed_run_and_updated(lab):
         anna.press(row_button(anna, "All of Terrace", "Remove"))
         anna.press(".form-dialog .danger")
         anna.wait_text(".preset-list", "Match 3 screens")
-        with dialog(anna, "Update from current", "Update"):
-            anna.press("TV 1")
+        with dialog(anna, "Update from current", "Save anyway"):
+            press(anna, "TV 1", "Update")
         equal(lines(), {"bar-tv-2": "satellite", "bar-tv-10": "news"}, "what was recorded")
         press(anna, "More actions", "Delete preset", "Delete")
         anna.wait("no Match", lambda: "Match" not in anna.text(".preset-list"))

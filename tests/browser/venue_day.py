@@ -85,9 +85,10 @@ def run_the_day(venue: Venue, admin: Person) -> None:
     admin.find("Unmute")
     admin.tab("salvos")
     admin.press("Open")
-    with dialog(admin, "Update from current", "Update"):
-        pass
-    admin.wait_text(".listing", "Bar TV 1 Sport Power on, volume 40, muted")
+    with dialog(admin, "Update from current", "Save anyway"):  # the Bar's screens disagree, so it loses its line
+        admin.press("Update")
+    admin.wait_text(".listing", "Bar TV 1 Sport Muted")
+    admin.wait_text(".listing", "All of Bar Power on, volume 40")
     admin.tab("log")
     admin.wait_text(".listing", "Settings Bar TV 1: muted Done")
     admin.does("Revert", answer="Undone Bar TV 1: not muted")

@@ -6,6 +6,9 @@ const isPattern = (word) => !word.startsWith(ROOM_PREFIX) && /[*?[]/.test(word);
 const namesSeveral = (word) => word.startsWith(ROOM_PREFIX) || isPattern(word);
 const capitalised = (text) => text.replace(/^[a-z]/, (first) => first.toUpperCase());
 
+/** @param {string} word a room or a pattern */
+const groupText = (word) => word === "*" ? "the site" : nameText(isPattern(word) ? word : word.slice(ROOM_PREFIX.length));
+
 // "3 screens", "1 USB port", or "4 devices" for both kinds: short enough for a heading.
 function screenCountText(ids) {
   const screens = [...new Set(ids)].map((id) => model.screens.get(id));
@@ -55,12 +58,15 @@ function wallKeyOf(line, lines) {
   return JSON.stringify([line.source, layoutText(line.tile), alike.indexOf(line)]);
 }
 
+/** @param {string} word of a line */
+const isRemovedScreen = (word) => !namesSeveral(word) && (!model.screens.has(word) || Boolean(model.screens.get(word).removed));
+
 // As the editor shows a salvo: {key, lines, ids, title, also}. Screens of one room with the same action share a row.
 // `also` are screens that have a source of their own, but get this row's settings.
 function rowsOfSalvo(salvo) {
   const byScreen = groupBy(salvo.lines, (line) => line.screen);
   const split = splitWallLines(salvo.lines);
-  const keyOf = (line) => line.tile ? wallKeyOf(line, split) : JSON.stringify([namesSeveral(line.screen) ? [line.screen] : model.screens.get(line.screen)?.room, actionOf(line)]);
+  const keyOf = (line) => line.tile ? wallKeyOf(line, split) : JSON.stringify([namesSeveral(line.screen) || isRemovedScreen(line.screen) ? [line.screen] : model.screens.get(line.screen)?.room, actionOf(line)]);
   return [...groupBy(split, keyOf)].map(([key, lines]) => {
     const word = lines[0].screen;
     const all = lines.flatMap(screensOfLine);
@@ -71,7 +77,7 @@ function rowsOfSalvo(salvo) {
     const getsSettings = (id) => Object.keys(lines[0].set ?? {}).some((name) => !ownLines(id).some(({ set }) => set && name in set));
     const ids = all.filter((id) => hasRoute(lines[0]) ? !ownLines(id).some(hasRoute) : getsSettings(id));
     const also = all.filter((id) => !ids.includes(id) && getsSettings(id));
-    const whole = word === "*" ? "the screens" : isPattern(word) ? nameText(word) : nameText(word.slice(ROOM_PREFIX.length));
+    const whole = word === "*" ? "the screens" : groupText(word);
     return { key, lines, ids, also, title: ids.length < all.length ? "The rest of " + whole : word === "*" ? "All screens" : "All of " + whole };
   });
 }

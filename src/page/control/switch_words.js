@@ -31,7 +31,14 @@ const faultyLines = (lines) => lines.filter((line) => isApplied(line) && doubtTe
 const darkLines = (lines) => lines.filter((line) => isApplied(line) && line.verdict && line.verdict.node !== line.screen && !isSettingResult(line));
 
 // The lines that gave a source to a TV that stays off.
-const unseenLines = (lines) => lines.filter((line) => isApplied(line) && line.off && model.screens.has(line.screen));
+const unseenLines = (lines) => lines.filter((line) => isApplied(line) && line.off);
+
+const cautionedLines = (lines) => lines.filter((line) => isApplied(line) && line.caution);
+
+// A line for each fault: "No signal: Sky 1, Sky 2"
+function darkText(dark) {
+  return [...groupBy(dark, (line) => line.verdict.label)].map(([label, group]) => `${label}: ${[...new Set(group.map(lineSourceName))].join(", ")}`).join("\n");
+}
 
 // Lists only the screens without a picture, so that the warning fits in the toast.
 function darkOutcome(dark, done) {
@@ -106,7 +113,7 @@ function skippedHeading(lines) {
 function idleOutcome(lines, done) {
   const turnedOff = new Set(lines.filter((line) => line.set?.power === "off").map((line) => line.screen));
   const routes = lines.filter((line) => isApplied(line) && !isSettingResult(line) && !turnedOff.has(line.screen) && model.sources.has(line.source));
-  const cautioned = lines.filter((line) => isApplied(line) && line.caution);
+  const cautioned = cautionedLines(lines);
   const pauses = routes.map(({ source }) => pauseOf(model.sources.get(source)));
   const pause = pauses.find(Boolean);
   const paused = routes.filter((_, index) => pauses[index]?.code === pause?.code);
@@ -148,7 +155,7 @@ function outcomeOf({ lines, title, isUndo }) {
   if (failed.length + faulty.length > 0) {
     const ids = faulty.map((line) => line.screen);
     const bold = failed.length > 0 ? failureHeading(lines, isUndo) : `${done}, but check ${faulty.every(isTuning) ? count(ids.length, "channel") : screenCountText(ids)}`;
-    const texts = [linesText(failed, refusalText), linesText(faulty, doubtText), linesText(unseen, () => done.toLowerCase() + ", but the TV is off")];
+    const texts = [darkText(dark), linesText(failed, refusalText), linesText(faulty, doubtText), linesText(unseen, () => done.toLowerCase() + ", but the TV is off")];
     return { bold, text: texts.filter(Boolean).join("\n"), severity: "bad", offer: turnOn };
   }
   if (unseen.length > 0) {

@@ -28,14 +28,12 @@ const fileRow = (() => {
 
   /** @type {(playlist: Playlist, file: ContentFile) => void} */
   function askToRemove(playlist, file) {
-    const isLast =
-      !file.expired && playlist.files.every(({ id, expired, paused }) => id === file.id || expired || paused);
-    const text =
-      "The file will be deleted from the box." +
-      (isLast ? ` ${sourceName(playlist.sourceId)} will have nothing left to play.` : "");
     openDialog(
       `Remove ${nameText(file.name)}?`,
-      [make("p", "", text)],
+      [
+        make("p", "", "The file will be deleted from the box."),
+        make("p", "form-warning", fileTimes.lossText(playlist, file)),
+      ],
       "Remove",
       () => playlist.remove(file),
       "danger",
@@ -121,10 +119,10 @@ const fileRow = (() => {
   function update(row, playlist, file, index) {
     const { place, day, plays, state, input } = row.parts;
     setText(place, String(index + 1));
+    setText(state, fileTimes.stateText(playlist, file));
     if (file !== row.file) {
       const lines = fileTimes.lines(file);
       setText(day, lines.join("\n") || "Any time");
-      setText(state, fileTimes.stateText(playlist, file));
       setAttribute(day, "aria-label", `${lines.join(", ") || "Any time"}: ${nameText(file.name)}`);
       setAttribute(
         row,

@@ -50,7 +50,7 @@ const contentPanel = (() => {
     const address = deviceAddress(sourceId);
     setText(view.panel.subtitle, sourceName(sourceId));
     updatePicture(view.picture, sourceState(model.sources.get(sourceId)));
-    setText(view.loop, listing ? loopText(playlist) : "");
+    setText(view.loop, listing && !playlist.isDown ? loopText(playlist) : "");
     setText(
       view.heading,
       ids.length > 0
@@ -85,7 +85,9 @@ const contentPanel = (() => {
       const missing = uploadRow
         .viewsOf(playlist)
         .filter(({ state }) => state === "partial" || state === "failed").length;
-      const summary = NARROW.matches ? `${view.loop.textContent} \u00b7 ${view.free.textContent}` : "";
+      const summary = NARROW.matches
+        ? [view.loop.textContent, view.free.textContent].filter(Boolean).join(" \u00b7 ")
+        : "";
       setHint(missing > 0 ? `${count(missing, "file")} not added; see the end of the list.` : summary);
     }
   }

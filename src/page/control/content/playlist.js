@@ -73,6 +73,11 @@ class Playlist {
     return this.order ? this.order.flatMap((id) => files.filter((file) => file.id === id)) : files;
   }
 
+  /** True if the source is offline or has failed, or if the listing may be outdated. */
+  get isDown() {
+    return Boolean(this.problem) || ["unreached", "failed"].includes(model.sources.get(this.sourceId)?.look);
+  }
+
   /** @param {ContentFile} file */
   secondsOf(file) {
     return file.kind === "video" ? file.duration_ms / 1000 : (file.seconds ?? this.listing.default_seconds);

@@ -18,14 +18,18 @@ const fileTimes = (() => {
   }
 
   /**
-   * Empty for a file that has ended, and while all files play all day.
+   * Empty for a file that has ended, while all files play all day, and while the source is down.
    * @type {(playlist: Playlist, file: ContentFile) => string}
    */
   function stateText(playlist, file) {
     if (file.paused) {
       return "Paused";
     }
-    if (file.expired || playlist.files.every((other) => other.plays_now && !other.days && !other.hours)) {
+    if (
+      file.expired ||
+      playlist.isDown ||
+      playlist.files.every((other) => other.plays_now && !other.days && !other.hours)
+    ) {
       return "";
     }
     return file.plays_now
@@ -33,6 +37,28 @@ const fileTimes = (() => {
       : file.next_local
         ? "Next: " + localTimeText(file.next_local)
         : "Will not play again";
+  }
+
+  /**
+   * What the screens lose with this file. Empty if another one plays at any time.
+   * @type {(playlist: Playlist, file: ContentFile) => string}
+   */
+  function lossText(playlist, file) {
+    const source = sourceName(playlist.sourceId);
+    const others = playlist.files.filter((other) => other.id !== file.id && (other.plays_now || other.next_local));
+    if (file.expired || (file.paused && others.length > 0)) {
+      return "";
+    }
+    if (others.length === 0) {
+      return `${source} will have nothing left to play.`;
+    }
+    if (!others.some((other) => other.plays_now)) {
+      const [next] = others.map((other) => other.next_local).sort();
+      return `${source} will have nothing to play until ${localTimeText(next)}.`;
+    }
+    return others.every(({ days, hours }) => days || hours)
+      ? `${source} will play only at the other files' times.`
+      : "";
   }
 
   /** @param {Gap} gap */
@@ -106,5 +132,5 @@ const fileTimes = (() => {
     );
   }
 
-  return { lines, stateText, gapText, renderGaps, ask };
+  return { lines, stateText, lossText, gapText, renderGaps, ask };
 })();

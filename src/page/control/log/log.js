@@ -18,7 +18,8 @@
   let timer = 0;
 
   const isSwitch = (row) => ["switch", "salvo", "undo"].includes(row.what);
-  const hasFailed = (row) => row.past_lock || row.failed || row.what === "schedule" || (isSwitch(row) && row.lines.some((line) => !["saved", "active", "skipped"].includes(line.outcome)));
+  const isFailure = (line) => !["saved", "active", "skipped"].includes(line.outcome) || line.verdict || line.caution || line.off || line.unconfirmed;
+  const hasFailed = (row) => row.past_lock || row.failed || row.what === "schedule" || (isSwitch(row) && row.lines.some(isFailure));
   const canGoBack = (row) => row.lines.some((line) => SENT.includes(line.outcome) && !line.follower &&
     (isSettingResult(line) ? isChange(line) : line.source !== line.before || !isSameTile(line.tile, line.before_tile)));
   // A wall's name also stands for its screens when they are split.
@@ -54,8 +55,8 @@
   function keep(mine, rows) {
     for (const row of rows) {
       mine.rows.set(row.request, row);
-      // A problem has the names that its devices had then. Older rows come later, and do not replace a name.
-      const named = [...row.problem?.nodes ?? [], ...row.problem?.screens ?? []];
+      // A problem or an edit has the names that its devices had then. Older rows come later, and do not replace a name.
+      const named = [...row.problem?.nodes ?? [], ...row.problem?.screens ?? [], ...row.device ? [row.device] : []];
       named.filter(({ id }) => !findDevice(id) && !model.former.has(id)).forEach((gone) => model.former.set(gone.id, gone));
     }
     for (const row of newestFirst(mine.rows).slice(mine.limit)) {
@@ -150,11 +151,6 @@
     return line.outcome === "superseded" && line.text && isScheduled ? plain(line.text) : texts[line.outcome] ?? refusalText(line);
   }
 
-  // A line for each fault: "No signal: Sky 1, Sky 2"
-  function darkText(dark) {
-    return [...groupBy(dark, (line) => line.verdict.label)].map(([label, group]) => `${label}: ${[...new Set(group.map(lineSourceName))].join(", ")}`).join("\n");
-  }
-
   // [bold, small, severity]
   function answerOf(row) {
     const { lines } = row;
@@ -185,7 +181,8 @@
     const dark = darkLines(lines);
     const faulty = faultyLines(lines);
     const details = [lines.length === 1 ? capitalised(reasonOf(lines[0]) ?? "") : linesText(failed, reasonOf), darkText(dark),
-      linesText(faulty, doubtText)].filter(Boolean).join("\n");
+      linesText(faulty, doubtText), linesText(cautionedLines(lines), (line) => line.caution.label),
+      linesText(unseenLines(lines), () => "the TV is off")].filter(Boolean).join("\n");
     if (row.past_lock || !details) {
       return row.past_lock ? ["Lock bypassed", details, "bad"] : ["Done", linesText(lines.filter(isSkipped), skippedText), "good"];
     }

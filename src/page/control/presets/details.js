@@ -83,6 +83,7 @@ function updatePresetRow(element, row, preset) {
   const shown = row.ids.filter((id) => model.screens.has(id)).map((id) => sourceName(model.screens.get(id).shows));
   if (hasNewInputs(gets, ordered(), wallBlocks(), preset)) {
     const named = line.tile && wallOfLines(row.lines);
+    const removed = row.lines.map(({ screen }) => screen).filter(isRemovedScreen);
     screens.replaceChildren(
       make("b", "", named ? wallName(named) : row.title),
       named
@@ -90,6 +91,9 @@ function updatePresetRow(element, row, preset) {
         : line.source && !line.tile && namedWallWith(row.ids)
           ? make("small", "", "Split into separate screens")
           : "",
+      removed.length > 0
+        ? make("div", "amber", removed.length < row.ids.length ? "Removed: " + screensText(removed) : "Removed")
+        : "",
     );
     gets.replaceChildren(
       line.previous ? "Previous source" : hasRoute(line) ? presetSourceLabel(line.source) : "",

@@ -1,7 +1,8 @@
 // map.js - a preset as a small map: a tile for each screen or wall, with the picture of the source that it gets.
 
 /**
- * @typedef {{id: string, name: string, lines: Line[], channels: Record<string, string>, ask: boolean, by_room: boolean, active: boolean}} Preset
+ * @typedef {{id: string, name: string, lines: Line[], channels: Record<string, string>, ask: boolean, by_room: boolean, active: boolean,
+ *   has_recorded_settings?: boolean}} Preset
  * @typedef {{route?: Line, power?: string}} PresetTarget what a preset gives to one screen
  * @typedef {{row: number, column: number, rows: number, columns: number}} MapPlace in cells
  * @typedef {{look: "source" | "off" | "kept", source?: string}} MapPaint

@@ -59,7 +59,10 @@ function presetReportView() {
  * A preset that an account sees has no source of another room, so an unknown one was removed.
  * @param {string} id
  */
-const presetSourceName = (id) => deviceName({ id }) + (model.sources.has(id) ? "" : " (removed)");
+const isRemovedSource = (id) => !model.sources.has(id) || Boolean(model.sources.get(id).removed);
+
+/** @param {string} id */
+const presetSourceName = (id) => deviceName({ id }) + (isRemovedSource(id) ? " (removed)" : "");
 
 /**
  * @param {string | null} id
@@ -67,6 +70,6 @@ const presetSourceName = (id) => deviceName({ id }) + (model.sources.has(id) ? "
  * @returns {HTMLElement}
  */
 const presetSourceLabel = (id, suffix = "") =>
-  id !== null && !model.sources.has(id)
+  id !== null && isRemovedSource(id)
     ? make("span", "preset-source amber", presetSourceName(id) + suffix)
     : nest(make("span", "preset-source"), id === null ? "" : sourceMark(id), sourceName(id) + suffix);

@@ -179,7 +179,7 @@ function scheduleFacts(schedule, run) {
     setNotice(
       warning,
       "amber",
-      problem ? "Not running" : schedule.conflicts.length > 0 ? "Conflict" : "",
+      problem ? "Needs attention" : schedule.conflicts.length > 0 ? "Conflict" : "",
       problem ? sentence(problem) : conflictsText(schedule),
     );
   }

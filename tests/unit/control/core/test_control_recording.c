@@ -66,8 +66,8 @@ START_TEST(a_room_or_pattern_keeps_its_line_while_all_its_screens_stay)
                   "{'screen':'%s','source':'sat','set':{'captions':true,'power':'on'}},"
                   "{'screen':'tv-2','set':{'captions':false}}",
                   words[i]);
-        yk_append(wanted, sizeof wanted, "",
-                  "tv-1>news, tv-2>news captions=false, tv-10>news, %s captions=true", words[i]);
+        yk_append(wanted, sizeof wanted, "", "tv-2 captions=false, %s>news captions=true",
+                  words[i]);
         open_preset(lines);
         RECORD("root", "{'record':['room:Bar']}", wanted);
         RECORD("root", "{'record':['tv-1','tv-2']}",
@@ -86,12 +86,54 @@ START_TEST(a_screen_does_not_inherit_what_its_rooms_line_has_skipped)
 }
 END_TEST
 
+START_TEST(a_rooms_line_gets_what_all_its_screens_agree_on)
+{
+    open_preset("{'screen':'room:Bar','source':'sat','set':{'volume':5}}");
+    RECORD("anna", "{'record':['room:Bar'],'settings':true}",
+           "room:Bar>news mute=null power=on volume=null");
+    bar_wait(bar_call("anna POST /switch {'screens':['tv-2'],'set':{'volume':9}}"));
+    RECORD("anna", "{'record':['room:Bar'],'settings':true}",
+           "tv-1 volume=null, tv-2 volume=9, tv-10 volume=null, room:Bar>news mute=null power=on");
+    bar_wait(bar_call(SWITCH("anna", "tv-2", "sat")));
+    RECORD("anna", "{'record':['room:Bar']}", "tv-1>news, tv-2>sat, tv-10>news");
+}
+END_TEST
+
+static const char *list_losses(const char *body)
+{
+    const json_t *answer = bar_wait(bar_call(
+        "anna POST /impact {'edits':[{'method':'PUT','path':'/salvos/Late','body':%s}]}", body));
+
+    return trace_members(json_object_get(answer, "dependents"), "name");
+}
+
+START_TEST(the_check_names_what_a_recording_drops_and_the_log_what_it_saves)
+{
+    open_preset("{'screen':'room:Bar','source':'sat','set':{'volume':5}}");
+    bar_add_tuner("sat");
+    CALL("root PUT /salvos/Late {'channels':{'sat':'206'}}", "ok");
+    ck_assert(json_is_true(trace_get("anna GET /salvos/Late", "has_recorded_settings")));
+    ck_assert_str_eq(list_losses("{'record':['room:Bar'],'settings':true,'record_channels':true}"),
+                     "Satellite");
+    ck_assert_str_eq(list_losses("{'record':['tv-1']}"), "Satellite volume room:Bar");
+    ck_assert_str_eq(list_losses("{'lines':[{'screen':'tv-1','source':'sat'}]}"), "");
+
+    RECORD("anna", "{'record':['room:Bar'],'settings':false,'record_channels':true}",
+           "room:Bar>news");
+    ck_assert_str_eq(yk_text_of(NEWEST_ROW("root"), "summary"),
+                     "updated preset Late: current routing recorded");
+    ck_assert_ptr_null(trace_get("anna GET /salvos/Late", "has_recorded_settings"));
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {screens_that_stay_keep_all_but_power_volume_and_mute,
                                   a_message_and_an_admins_setting_are_kept_too,
                                   a_room_or_pattern_keeps_its_line_while_all_its_screens_stay,
                                   a_screen_does_not_inherit_what_its_rooms_line_has_skipped,
+                                  a_rooms_line_gets_what_all_its_screens_agree_on,
+                                  the_check_names_what_a_recording_drops_and_the_log_what_it_saves,
                                   nullptr};
 
     return suite_main("control recording", tests);

@@ -105,6 +105,44 @@ START_TEST(invalid_and_overlong_searches_are_refused)
 }
 END_TEST
 
+START_TEST(settings_and_channels_are_found_as_they_are_shown)
+{
+    trace_open();
+    bar_add_tuner("sat");
+    CALL("root PUT /sources/sat {'favourites':[{'channel':'206','name':'Golf'}]}", "ok");
+    bar_wait(bar_call("root POST /switch {'screens':['tv-1'],'set':{'mute':true}}"));
+    bar_wait(bar_call("root POST /switch {'screens':['tv-2'],'set':{'mute':false}}"));
+    bar_wait(bar_call("root POST /switch {'screens':['sat'],'set':{'tv_channel':'206'}}"));
+    bar_wait(bar_call("root POST /switch {'screens':['tv-1'],'set':{'fallback':'sat'}}"));
+    bar_wait(bar_call("root POST /switch {'screens':['tv-1'],'set':{'captions':true}}"));
+    bar_pass(YK_SECOND);
+    FINDS("root", "muted", "5 6");
+    FINDS("root", "not muted", "6");
+    FINDS("root", "channel 206 golf", "7");
+    FINDS("root", "fallback satellite", "8");
+    FINDS("root", "captions on", "9");
+}
+END_TEST
+
+START_TEST(a_switch_without_a_picture_stays_a_failure)
+{
+    trace_open();
+    bar_wait(bar_call("root POST /switch {'screens':['tv-1'],'set':{'power':'off'}}"));
+    bar_pass(YK_SECOND);
+    CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved");
+    CALL(SWITCH("anna", "tv-2", "sat"), "tv-2>sat saved");
+    bar_pass(YK_SECOND);
+    bar_wait(bar_call("root POST /switch {'screens':['tv-1'],'set':{'power':'on'}}"));
+    bar_pass(YK_SECOND);
+    ck_assert_str_eq(found("anna", "", true), "5");
+    FINDS("anna", "tv is off", "5");
+    trace_switch_off("news");
+    bar_wait(bar_call(SWITCH("anna", "tv-2", "news")));
+    bar_pass(YK_SECOND);
+    ck_assert_str_eq(found("anna", "anna offline", true), "8");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {all_terms_must_match_and_a_number_belongs_to_its_word,
@@ -112,6 +150,8 @@ int main(void)
                                   terms_are_folded_text_and_not_patterns_or_json,
                                   a_search_reveals_nothing_of_other_rooms,
                                   invalid_and_overlong_searches_are_refused,
+                                  settings_and_channels_are_found_as_they_are_shown,
+                                  a_switch_without_a_picture_stays_a_failure,
                                   NULL};
 
     return suite_main("control search", tests);

@@ -59,3 +59,5 @@ void yk_answer_planned(struct yk_call *call, const char *type, json_t *view,
                        void (*again)(struct yk_call *call, json_t *result));
 /* Has the call's changes kept and logged as an edit, and then answers with what it names. */
 void yk_keep_edit(struct yk_call *call);
+/* The same, but the log lists the members of `saved` instead of those of the body. */
+void yk_keep_edit_of(struct yk_call *call, json_t *saved);

@@ -79,16 +79,20 @@ static void apply(struct yk_rehearsal *rehearsal, const struct yk_call *edit)
 {
     struct yk_control *after = &rehearsal->after;
     const char *successor = yk_text_of(edit->body, "replaces") != NULL ? edit->name : NULL;
+    const char *old_name = edit->renamed_from[0] != 0 ? edit->renamed_from : edit->name;
     const char *table = NULL, *key = NULL;
     json_t *records = NULL, *record = NULL;
 
     if (edit->verb == 0) {
         json_object_set_new(
             yk_object_in(rehearsal->edited, edit->table != NULL ? edit->table : YK_EDITED_DATES),
-            edit->renamed_from[0] != 0 ? edit->renamed_from : edit->name, json_string(edit->name));
+            old_name, json_string(edit->name));
     }
     rehearsal->changes_devices |=
         edit->verb != 0 || yk_text_is(edit->table, "devices") || yk_text_is(edit->table, "rooms");
+    if (json_object_get(edit->body, "record") != nullptr) {
+        json_object_set(rehearsal->recorded, old_name, json_true());
+    }
     if (successor != NULL) {
         json_object_set(rehearsal->successors, successor, json_true());
     }
@@ -185,6 +189,7 @@ void yk_impact_answer(struct yk_call *call,
     rehearsal->removed = json_object();
     rehearsal->successors = json_object();
     rehearsal->edited = json_object();
+    rehearsal->recorded = json_object();
     rehearsal->refused = json_object();
     rehearsal->dependents = json_array();
     copy_control(&rehearsal->after, call->control);
@@ -207,6 +212,7 @@ void yk_impact_answer(struct yk_call *call,
     json_decref(rehearsal->removed);
     json_decref(rehearsal->successors);
     json_decref(rehearsal->edited);
+    json_decref(rehearsal->recorded);
     json_decref(rehearsal->refused);
     json_decref(who);
     free(rehearsal);

@@ -2,6 +2,7 @@
 
 #include "control/core/calls/impact_staff.h"
 #include "control/core/calls/impact_work.h"
+#include "control/core/model/preset_walk.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/schedules/schedule.h"
 
@@ -92,6 +93,52 @@ static void list_record(struct yk_rehearsal *rehearsal, const struct yk_impact_s
     }
 }
 
+/* True if the preset still has a line for this one's word, with a source if this one has any. */
+static bool keeps_line(const json_t *preset, const json_t *old)
+{
+    const json_t *line = nullptr;
+    size_t i = 0;
+
+    json_array_foreach (json_object_get(preset, "lines"), i, line) {
+        if (yk_text_is(yk_text_of(line, "screen"), yk_text_of(old, "screen"))) {
+            return yk_line_has_route(line) || !yk_line_has_route(old);
+        }
+    }
+    return false;
+}
+
+/* Unlike other edits, a recording does not state what the preset will have. */
+static void list_unrecorded(struct yk_rehearsal *rehearsal, const json_t *before,
+                            const json_t *after)
+{
+    const struct yk_rights *rights = rehearsal->rights;
+    const struct yk_loss one = {.lost = 1, .total = 1};
+    const char *id = nullptr;
+    json_t *item = nullptr;
+    size_t i = 0;
+
+    json_object_foreach (json_object_get(before, "channels"), id, item) {
+        const struct yk_device *source = yk_device_find(rights->control, id);
+
+        if (source != nullptr &&
+            json_object_get(json_object_get(after, "channels"), id) == nullptr) {
+            yk_rehearsal_add(rehearsal, "preset-channel",
+                             yk_sees_device(rights, source) ? yk_device_name(source) : nullptr,
+                             one);
+        }
+    }
+    YK_EACH_SETTING (key, yk_preset_keys(before) & ~yk_preset_keys(after)) {
+        yk_rehearsal_add(rehearsal, "preset-setting", yk_setting_name(key), one);
+    }
+    json_array_foreach (json_object_get(before, "lines"), i, item) {
+        const char *word = yk_text_of(item, "screen");
+
+        if ((yk_room_in(word) != nullptr || yk_is_pattern(word)) && !keeps_line(after, item)) {
+            yk_rehearsal_add(rehearsal, "preset-line", word, one);
+        }
+    }
+}
+
 void yk_rehearsal_compare_work(struct yk_rehearsal *rehearsal)
 {
     struct yk_control *control = rehearsal->rights->control;
@@ -120,6 +167,11 @@ void yk_rehearsal_compare_work(struct yk_rehearsal *rehearsal)
         if (finding.is_affected) {
             list_record(rehearsal, &scope, "salvos", name, finding.loss);
         }
+    }
+    json_object_foreach (rehearsal->recorded, name, record) {
+        list_unrecorded(
+            rehearsal, yk_record(control, "salvos", name),
+            yk_record(&rehearsal->after, "salvos", yk_rehearsal_key(rehearsal, "salvos", name)));
     }
     json_object_foreach (yk_records(control, YK_WALLS), name, record) {
         list_record(rehearsal, &scope, YK_WALLS, name, loss_of(rehearsal, YK_WALLS, name));

@@ -1,7 +1,7 @@
 /* A filter is JSON, because it is part of a job for the store:
  *   terms    folded texts
  *   failed   only failures match
- *   labels   {ID: names} of the devices that the account sees
+ *   labels   {ID: name, role, channels} of the devices that the account sees
  *   presets  {NAME: true} that it sees; missing: it has all rooms
  *   cache    {TEXT: the terms in it} */
 #include "control/core/calls/log_search.h"
@@ -48,6 +48,22 @@ static json_t *split_terms(const char *text)
     return terms;
 }
 
+/* Returns the new object {CHANNEL: name}. A favourite's name comes before the tuner's. */
+static json_t *name_channels(const struct yk_device *source)
+{
+    const struct yk_tuned *tuned = &source->traits.tuned;
+    json_t *names = json_pack("{s:o}", tuned->channel.text, yk_text_value(tuned->name));
+    json_t *item = NULL;
+    size_t i = 0;
+
+    json_array_foreach (json_object_get(source->settings, "favourites"), i, item) {
+        if (yk_text_of(item, "name") != NULL) {
+            json_object_set(names, yk_text_of(item, "channel"), json_object_get(item, "name"));
+        }
+    }
+    return names;
+}
+
 static json_t *label_devices(const struct yk_rights *rights)
 {
     json_t *labels = json_object();
@@ -57,11 +73,13 @@ static json_t *label_devices(const struct yk_rights *rights)
         bool has_room = device->role == YK_ROLE_CONSUMER && device->room != NULL;
 
         if (yk_sees_device(rights, device)) {
-            json_object_set_new(labels, yk_device_id(device),
-                                json_pack("{s:o, s:s}", "name",
-                                          json_sprintf("%s %s", has_room ? device->room : "",
-                                                       yk_device_name(device)),
-                                          "role", yk_role_word(device->role)));
+            json_object_set_new(
+                labels, yk_device_id(device),
+                json_pack(
+                    "{s:o, s:s, s:o*}", "name",
+                    json_sprintf("%s %s", has_room ? device->room : "", yk_device_name(device)),
+                    "role", yk_role_word(device->role), "channels",
+                    device->role == YK_ROLE_PRODUCER ? name_channels(device) : NULL));
         }
     }
     return labels;
@@ -229,6 +247,27 @@ static bool is_hidden(const struct search *search, const char *id)
     return search->presets != NULL && json_object_get(search->labels, id) == NULL;
 }
 
+/* What the web UI shows for a setting, unless that is its name and value. May be NULL. */
+static const char *shown_setting(const struct yk_settings *values, enum yk_setting key)
+{
+    bool is_set = yk_setting_in(values->has_value, key);
+
+    switch (key) {
+    case YK_SETTING_POWER:
+        return !is_set ? "power manual" : values->power == YK_POWER_AUTO ? "automatic" : NULL;
+    case YK_SETTING_MUTE:
+        return values->mute ? "muted" : "not muted";
+    case YK_SETTING_ROTATE:
+        return values->rotate != 0 ? "rotated" : "not rotated";
+    case YK_SETTING_MODE:
+        return is_set ? "video mode" : "video mode automatic";
+    case YK_SETTING_CAPTIONS:
+        return values->captions ? "captions on" : "captions off";
+    default:
+        return is_set ? NULL : "no";
+    }
+}
+
 /* "volume 40" and "power off" are found as they are written. */
 static void scan_settings(struct search *search, const json_t *set)
 {
@@ -241,7 +280,19 @@ static void scan_settings(struct search *search, const json_t *set)
                  key == YK_SETTING_MESSAGE ? values.message.text
                                            : yk_setting_format(&values, key, value));
         scan(search, text);
+        scan(search, shown_setting(&values, key));
     }
+    if (values.fallback.size > 0 && !is_hidden(search, values.fallback.text)) {
+        scan_device(search, values.fallback.text);
+    }
+}
+
+static void scan_channel(struct search *search, const json_t *line)
+{
+    const json_t *label = json_object_get(search->labels, yk_text_of(line, "screen"));
+
+    scan(search, yk_text_of(json_object_get(label, "channels"),
+                            yk_text_of(json_object_get(line, "set"), "tv_channel")));
 }
 
 static void scan_screens(struct search *search, const json_t *ids)
@@ -251,6 +302,23 @@ static void scan_screens(struct search *search, const json_t *ids)
 
         scan_device(search, is_hidden(search, id) ? NULL : id);
     }
+}
+
+/* Returns whether the line was saved, but may have given no picture. */
+static bool scan_warnings(struct search *search, const json_t *line)
+{
+    const char *warnings[] = {yk_text_of(json_object_get(line, "verdict"), "label"),
+                              yk_text_of(json_object_get(line, "caution"), "label"),
+                              yk_text_of(line, "off") != NULL ? "the TV is off" : NULL,
+                              yk_flag_of(line, "unconfirmed") ? "not confirmed by the device"
+                                                              : NULL};
+    bool has_any = false;
+
+    for (size_t i = 0; i < sizeof warnings / sizeof *warnings; i++) {
+        scan(search, warnings[i]);
+        has_any |= warnings[i] != NULL;
+    }
+    return has_any;
 }
 
 /* Returns whether the line is a switch that failed. */
@@ -266,14 +334,16 @@ static bool scan_line(struct search *search, const json_t *line)
     }
     if (json_object_get(line, "set") != NULL) {
         scan_settings(search, json_object_get(line, "set"));
+        scan_channel(search, line);
         scan_screens(search, json_object_get(line, "screens"));
     } else if (!yk_text_is(outcome, "forbidden") || !is_hidden(search, source)) {
         scan_device(search, source);
         scan(search, source == NULL ? "no source" : NULL);
         scan(search, json_object_get(line, "tile") != NULL ? "video wall" : NULL);
     }
-    return !yk_text_is(outcome, "saved") && !yk_text_is(outcome, "active") &&
-           !yk_text_is(outcome, "skipped");
+    return scan_warnings(search, line) ||
+           (!yk_text_is(outcome, "saved") && !yk_text_is(outcome, "active") &&
+            !yk_text_is(outcome, "skipped"));
 }
 
 /* Returns whether the account sees one of the devices. */

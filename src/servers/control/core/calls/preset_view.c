@@ -1,7 +1,9 @@
 #include "control/core/calls/preset_view.h"
 
 #include "control/core/model/preset_part.h"
+#include "control/core/model/preset_walk.h"
 #include "control/core/switching/preset_match.h"
+#include "control/core/switching/setting_lines.h"
 
 json_t *yk_preset_view(const struct yk_rights *rights, json_t *preset)
 {
@@ -13,5 +15,8 @@ json_t *yk_preset_view(const struct yk_rights *rights, json_t *preset)
     json_object_set(view, "active", json_boolean(yk_preset_is_active(rights, lines, channels)));
     json_object_set_new(view, "lines", lines);
     json_object_set_new(view, "channels", channels);
+    if ((yk_preset_keys(view) & YK_RECORDED_SETTINGS) != 0) {
+        json_object_set(view, "has_recorded_settings", json_true());
+    }
     return view;
 }

@@ -89,12 +89,17 @@ static const char *edit_action(const struct yk_call *call, const json_t *record)
 
 void yk_keep_edit(struct yk_call *call)
 {
+    yk_keep_edit_of(call, call->body);
+}
+
+void yk_keep_edit_of(struct yk_call *call, json_t *saved)
+{
     const json_t *record = json_object_get(json_object_get(call->changes, call->table), call->name);
     char members[YK_REFUSAL_MAX] = "";
     const char *member;
     json_t *value;
 
-    json_object_foreach (call->body, member, value) {
+    json_object_foreach (saved, member, value) {
         yk_append(members, sizeof members, ", ", "%s", member);
     }
     call->row = yk_row_new(call->control, call->who, "edit");

@@ -11,6 +11,7 @@ struct yk_rehearsal {
     json_t *removed;                /* {ID: its successor's ID, or null} */
     json_t *successors;             /* {ID: true} */
     json_t *edited;                 /* {TABLE: {NAME: its new name}} of what the edits name */
+    json_t *recorded;               /* {NAME: true} of the presets that they record anew */
     json_t *refused;                /* {ID: bits} of the settings that a screen cannot take over */
     bool changes_devices;           /* or their rooms and names, and so perhaps any preset */
     json_t *dependents;

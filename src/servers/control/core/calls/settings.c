@@ -309,6 +309,13 @@ static void name_in_row(struct yk_call *call, const struct yk_device *gone,
                                      names_successor ? other : ""));
 }
 
+/* For its older rows, once it is gone. */
+static json_t *describe_device(const struct yk_device *device)
+{
+    return json_pack("{s:s, s:s, s:s?}", "id", yk_device_id(device), "name", yk_device_name(device),
+                     "room", device->role == YK_ROLE_CONSUMER ? device->room : NULL);
+}
+
 static void put_device(struct yk_call *call, enum yk_role role)
 {
     const struct yk_device *device = yk_call_device(call, call->name, role);
@@ -332,6 +339,9 @@ static void put_device(struct yk_call *call, enum yk_role role)
             json_pack("{s:s, s:s?}", "from", yk_device_name(device), "to",
                       yk_text_of(yk_call_edit(call, "settings", yk_device_id(device)), "name")));
     }
+    json_object_set_new(
+        call->row, "device",
+        describe_device(replaced != NULL ? yk_call_device(call, replaced, role) : device));
     if (replaced != NULL) {
         name_in_row(call, yk_call_device(call, replaced, role), device);
     } else if (json_is_null(json_object_get(call->body, "number"))) {

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/box_id.h"
 #include "base/refusal.h"
 #include "control/core/model/record_types.h"
 #include "control/core/model/values.h"
@@ -108,7 +109,15 @@ json_t *yk_edit_summary(const struct yk_control *control, const json_t *row)
         list_terms(changes, members, row);
     }
     device = control != NULL && yk_text_is(type, "device") ? yk_device_find(control, name) : NULL;
+
+    const char *logged = yk_text_of(json_object_get(row, "device"), "name");
+
+    if (logged == NULL) {
+        logged = control != NULL && yk_text_is(type, "device") && yk_is_generated_id(name)
+                     ? "(removed)"
+                     : name;
+    }
     return json_sprintf(
         "%s %s %s%s%s", action, device != NULL ? yk_role_word(device->role) : term_for(type),
-        device != NULL ? yk_device_name(device) : name, changes[0] != 0 ? ": " : "", changes);
+        device != NULL ? yk_device_name(device) : logged, changes[0] != 0 ? ": " : "", changes);
 }

@@ -97,10 +97,14 @@ static void add_line(struct walk *walk, json_t *line, const char *word)
     }
 }
 
+bool yk_line_has_route(const json_t *line)
+{
+    return json_object_get(line, "source") != NULL || yk_flag_of(line, "previous");
+}
+
 static void add_route(struct yk_preset_target *target, const json_t *line)
 {
-    if (target->route == NULL &&
-        (json_object_get(line, "source") != NULL || yk_flag_of(line, "previous"))) {
+    if (target->route == NULL && yk_line_has_route(line)) {
         target->route = line;
     }
 }
@@ -198,6 +202,18 @@ bool yk_preset_walk(const struct yk_rights *rights, const json_t *lines, yk_pres
     free(walk.groups);
     json_decref(walk.named);
     return is_complete;
+}
+
+yk_setting_set yk_preset_keys(const json_t *preset)
+{
+    struct yk_preset_target all = {};
+    const json_t *line = nullptr;
+    size_t i = 0;
+
+    json_array_foreach (json_object_get(preset, "lines"), i, line) {
+        add_settings(&all, line);
+    }
+    return all.keys;
 }
 
 bool yk_preset_has_word(const json_t *preset, const char *word)

@@ -24,5 +24,9 @@ bool yk_preset_walk(const struct yk_rights *rights, const json_t *lines, yk_pres
 
 /* The settings that a preset skips if the screen does not support them. */
 yk_setting_set yk_preset_optional_keys(const struct yk_device *screen, yk_setting_set named);
+/* True when it has a "source" or "previous". */
+bool yk_line_has_route(const json_t *line);
+/* The settings that any of its lines has. */
+yk_setting_set yk_preset_keys(const json_t *preset);
 /* True when one of its lines is for exactly this ID, room or pattern. */
 bool yk_preset_has_word(const json_t *preset, const char *word);

@@ -29,11 +29,14 @@ static const char *word_of(const struct yk_switch_line *line)
     return unknown != NULL ? unknown : line->screen.text;
 }
 
-/* Its name is gone with it, and a generated ID tells nobody anything. */
-static json_t *describe_removed(const char *role, const char *id)
+/* Its name may be gone with it, and a generated ID tells nobody anything. */
+static json_t *describe_removed(const struct yk_control *control, const char *role, const char *id)
 {
-    return yk_is_generated_id(id) ? json_sprintf("one of its %ss was removed", role)
-                                  : json_sprintf("%s %s was removed", role, id);
+    const struct yk_device *device = yk_device_find(control, id);
+    const char *name = device != NULL ? yk_device_name(device) : id;
+
+    return yk_is_generated_id(name) ? json_sprintf("one of its %ss was removed", role)
+                                    : json_sprintf("%s %s was removed", role, name);
 }
 
 /* Returns a new string, or NULL. */
@@ -51,14 +54,14 @@ static json_t *find_flaw(const struct yk_switch_line *line)
         source = word;
     }
     if (is_gone(control, source)) {
-        return describe_removed("source", source);
+        return describe_removed(control, "source", source);
     }
     if (yk_room_in(word) != NULL) {
         return json_sprintf("room %s is empty, deleted or not accessible", yk_room_in(word));
     }
     if (is_gone(control, word)) {
         return yk_is_pattern(word) ? json_sprintf("%s matches no screen", word)
-                                   : describe_removed("screen", word);
+                                   : describe_removed(control, "screen", word);
     }
     return (line->result == YK_RESULT_REFUSED || yk_stays_forbidden(line)) && !is_passing(line)
                ? json_sprintf("%s: %s", yk_device_name(screen), yk_text_of(line->more, "text"))

@@ -1,15 +1,16 @@
 #include "control/core/switching/preset_notes.h"
 
+#include "control/core/model/preset_walk.h"
+
 /* Adds the USB ports that a line switches to `sources`, unless they are there already. */
 static void add_ports(json_t *sources, const struct yk_rights *rights, const json_t *line)
 {
     const char *word = yk_text_of(line, "screen");
     const struct yk_device *source = yk_device_find(rights->control, yk_text_of(line, "source"));
-    bool is_routed = json_object_get(line, "source") != NULL || yk_flag_of(line, "previous");
     bool is_usb = source != NULL && source->kind == YK_KIND_USB;
     json_t *problem = NULL, *ids = NULL;
 
-    if (is_usb || (is_routed && yk_names_one(rights, word))) {
+    if (is_usb || (yk_line_has_route(line) && yk_names_one(rights, word))) {
         ids = yk_name_screens(rights, word, YK_KIND_USB, &problem);
     }
     for (size_t i = 0; i < json_array_size(ids); i++) {

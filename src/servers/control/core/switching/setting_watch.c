@@ -68,6 +68,7 @@ static enum yk_fault review_fault(struct yk_switch_line *line, const struct yk_d
         line->set->fault = fault;
         json_decref(line->more);
         line->more = json_object();
+        json_object_clear(line->warnings); /* they may have the earlier fault */
         yk_result_add_screen_fault(line->of->control, line->more, screen, fault);
         yk_switch_revised(line->of);
     }

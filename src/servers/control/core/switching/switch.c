@@ -56,6 +56,7 @@ void yk_switch_free(struct yk_switch *request)
         json_decref(line->set != NULL ? line->set->screens : NULL);
         free(line->set);
         json_decref(line->more);
+        json_decref(line->warnings);
         free(line);
     }
     json_decref(request->followers);
@@ -196,10 +197,8 @@ void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const 
     line->decided_at = request->control->now;
     json_decref(line->more);
     line->more = text != NULL ? json_pack("{s:o}", "text", text) : NULL;
-    if (result == YK_RESULT_ACTIVE && line->more == NULL) {
-        line->more = json_object();
-        yk_result_add_source_verdict(line, line->more);
-    }
+    json_decref(line->warnings);
+    line->warnings = NULL;
     yk_switch_changed(request);
 }
 
@@ -536,6 +535,7 @@ static void publish(struct yk_switch *request)
     json_t *row = json_copy(request->row);
     bool is_logged = !request->is_dry && !request->is_continued && !request->is_implied;
 
+    yk_switch_note_warnings(request);
     json_object_set_new(row, "lines", yk_switch_results(request, NULL));
     request->report_at = YK_TIME_NEVER;
     if (!request->is_answered && (can_answer(request) || control->is_stopping)) {

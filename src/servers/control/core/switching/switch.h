@@ -58,6 +58,7 @@ struct yk_switch_line {
     enum yk_result result;
     const char *reason; /* a word that lasts; NULL: none */
     json_t *more;       /* members for its answer: the text, and those of a lock */
+    json_t *warnings;   /* members for the log; see yk_switch_note_warnings. NULL: not known yet */
     yk_time decided_at;
 
     /* See route.h. */

@@ -61,7 +61,9 @@ void yk_result_add_screen_fault(const struct yk_control *control, json_t *result
     }
 }
 
-void yk_result_add_source_verdict(const struct yk_switch_line *line, json_t *result)
+/* A switch to a source that does not work is saved, but gives no picture. This adds the `verdict`,
+ * and a `text` that names the source. */
+static void report_source(const struct yk_switch_line *line, json_t *result)
 {
     const struct yk_control *control = line->of->control;
     const struct yk_id *id = &line->wanted.source;
@@ -119,6 +121,9 @@ static json_t *result_of(const struct yk_switch_line *line, const struct yk_righ
     }
     if (set != NULL && set->has_earlier) {
         json_object_set_new(result, "was", yk_settings_value(&set->earlier, set->keys));
+    }
+    if (reader == NULL) {
+        json_object_update(result, line->warnings);
     }
     json_object_update(result, line->more);
     return result;
@@ -232,6 +237,37 @@ static void report_screen(const struct yk_switch_line *line, const struct yk_dev
     }
 }
 
+static void add_warnings(const struct yk_switch_line *line, const json_t *powered, json_t *result)
+{
+    const struct yk_device *screen = yk_device_find(line->of->control, line->screen.text);
+
+    report_source(line, result);
+    if (!is_acknowledged(line) || screen == NULL || screen->role != YK_ROLE_CONSUMER) {
+        return;
+    }
+    if (screen->is_unplugged) {
+        report_unplugged(line->of->control, screen, result);
+    } else {
+        report_screen(line, screen, powered, result);
+        report_caution(line, powered, result);
+    }
+}
+
+void yk_switch_note_warnings(struct yk_switch *request)
+{
+    json_t *powered = find_powered(request);
+
+    for (struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
+        if (line->warnings == NULL) {
+            line->warnings = json_object();
+            add_warnings(line, powered, line->warnings);
+            json_object_del(line->warnings, "outcome"); /* the log follows the screen's own */
+            json_object_del(line->warnings, "reason");
+        }
+    }
+    json_decref(powered);
+}
+
 json_t *yk_switch_answer_results(const struct yk_switch *request)
 {
     json_t *results = json_array(), *powered = find_powered(request);
@@ -245,20 +281,12 @@ json_t *yk_switch_answer_results(const struct yk_switch *request)
         }
 
         json_t *result = result_of(line, &rights);
-        bool is_saved_by_screen =
-            is_acknowledged(line) && screen != NULL && screen->role == YK_ROLE_CONSUMER;
 
         if (!request->is_dry && is_acknowledged(line)) {
             json_object_update_new(result, json_pack("{s:s, s:n}", "outcome",
                                                      yk_result_name(YK_RESULT_SAVED), "text"));
         }
-        yk_result_add_source_verdict(line, result);
-        if (is_saved_by_screen && screen->is_unplugged) {
-            report_unplugged(line->of->control, screen, result);
-        } else if (is_saved_by_screen) {
-            report_screen(line, screen, powered, result);
-            report_caution(line, powered, result);
-        }
+        add_warnings(line, powered, result);
         add_unconfirmed(line, result);
         json_array_append_new(results, result);
     }

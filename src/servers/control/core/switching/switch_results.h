@@ -9,9 +9,8 @@ json_t *yk_switch_results(const struct yk_switch *request, const struct yk_right
 /* The same for its answer, which is about acknowledgments, however far the first screens have got
  * meanwhile. */
 json_t *yk_switch_answer_results(const struct yk_switch *request);
-/* A switch to a source that does not work is saved, but gives no picture. This adds the `verdict`,
- * and a `text` that names the source. */
-void yk_result_add_source_verdict(const struct yk_switch_line *line, json_t *result);
+/* Notes for the log why each newly decided line may give no picture, as the answer would now. */
+void yk_switch_note_warnings(struct yk_switch *request);
 /* Gives a result the verdict and text of a screen's own fault, unless that is YK_FAULT_NONE. */
 void yk_result_add_screen_fault(const struct yk_control *control, json_t *result,
                                 const struct yk_device *screen, enum yk_fault fault);
