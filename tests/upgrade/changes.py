@@ -42,8 +42,17 @@ def withdraw_computers(values: dict[str, Any]) -> None:
             source["everywhere"] = False
 
 
+def withdraw_keyboards(values: dict[str, Any]) -> None:
+    """Since 0.11.0, a desk's keyboard is available in the room of its desk, and no longer in all rooms."""
+    for source in values["sources"]:
+        if source.get("desk_part"):
+            source["everywhere"] = False
+
+
 def comparable(release: pathlib.Path, reader: str, recorded: Any, found: Any) -> tuple[Any, Any]:
     """Returns the recorded and the found values, without the differences that are intended."""
+    if reader == "hotel_control":
+        withdraw_keyboards(recorded)
     if release in history.recorded("0.10.0"):
         return recorded, found
     if reader == "hotel_control":

@@ -13,6 +13,16 @@ const roomsOffering = (source) =>
       );
 
 /**
+ * The same, with the room of the desk that it is a part of.
+ * @param {Device} source
+ */
+function roomsWithDesk(source) {
+  const rooms = roomsOffering(source);
+  const room = source.desk_part && model.screens.get(source.belongs ?? source.id.replace(/-input$/, ""))?.room;
+  return rooms && room ? [...new Set([room, ...rooms])] : rooms;
+}
+
+/**
  * Unlike an edit of a room, this works before the server has heard the sources.
  * @param {string[]} ids
  * @param {string | null} room null: all

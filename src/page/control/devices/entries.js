@@ -119,7 +119,7 @@ function sourceEntry(source, users) {
               ? " \u00b7 on " + screenName(source.box)
               : "")
       : "USB device",
-    room: source.everywhere ? "All" : offeredText(roomsOffering(source)),
+    room: source.everywhere ? "All" : offeredText(roomsWithDesk(source)),
     address: addressOf(source),
     state: state.severity ? state : { ...state, label: usage },
   };

@@ -17,8 +17,11 @@
  */
 function availabilityNote(source) {
   const rooms = roomsOffering(source);
-  if (rooms === null || model.rooms.size === 0 || source.desk_part) {
+  if (rooms === null || model.rooms.size === 0) {
     return "";
+  }
+  if (source.desk_part) {
+    return "It is always available in the room of its desk.";
   }
   if (rooms.length > 0) {
     return "Screens and tablets of other rooms do not get it.";
@@ -275,7 +278,7 @@ const DEVICE_FIELDS = (() => {
       label: "Available in",
       applies: maySetUp,
       note: availabilityNote,
-      ...opener((source) => offeredText(roomsOffering(source)), askForRooms),
+      ...opener((source) => offeredText(roomsWithDesk(source)), askForRooms),
     },
     linked: {
       label: "Linked to",

@@ -38,6 +38,13 @@ enum yk_offered yk_offered_everywhere(struct yk_control *control, const struct y
 
 bool yk_is_everywhere(struct yk_control *control, const struct yk_device *source)
 {
+    /* A keyboard outlasts the screen of its desk. */
+    bool is_of_desk = yk_desk_owner(control, source) != nullptr ||
+                      (source->is_input && yk_usb_class_of(source) == YK_USB_INPUT);
+
+    if (is_of_desk && !yk_flag_of(source->settings, "everywhere")) {
+        return false;
+    }
     return yk_offered_of(source) >= yk_offered_everywhere(control, source);
 }
 
