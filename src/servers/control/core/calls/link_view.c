@@ -107,16 +107,23 @@ static json_t *view_desk(const struct yk_rights *rights, const struct yk_device 
         input.state == YK_DESK_NONE || (input.state != YK_DESK_FAULT &&
                                         (usb.state == YK_DESK_FAULT || is_elsewhere(&usb, screen)));
     const struct yk_desk *desk = is_usb ? &usb : &input;
+    const struct yk_device *faulty = yk_device_find(rights->control, desk->verdict.node.text);
+    struct yk_node_verdict verdict = desk->verdict;
 
     if (desk->state == YK_DESK_NONE) {
         return NULL;
+    }
+    if (!yk_sees_device(rights, faulty) &&
+        !yk_sees_device(rights, yk_desk_owner(rights->control, faulty))) { /* another room's port */
+        verdict.node =
+            yk_desk_part(rights->control, screen, is_usb ? YK_USB_DEVICES : YK_USB_INPUT)->entry.id;
     }
     return json_pack(
         "{s:s, s:s, s:o, s:o, s:o?}", "devices", is_usb ? "usb" : "keyboard", "state",
         is_usb && is_elsewhere(desk, screen) ? "elsewhere" : yk_desk_state_name(desk->state),
         "computer", visible(rights, desk->state == YK_DESK_CONNECTED ? desk->computer.text : NULL),
         "holder", visible(rights, desk->state == YK_DESK_WATCHING ? desk->holder.text : NULL),
-        "verdict", desk->state == YK_DESK_FAULT ? yk_verdict_view(rights, desk->verdict) : NULL);
+        "verdict", desk->state == YK_DESK_FAULT ? yk_verdict_view(rights, verdict) : NULL);
 }
 
 void yk_link_view(const struct yk_rights *rights, const struct yk_device *device, json_t *view)

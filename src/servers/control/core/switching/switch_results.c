@@ -1,5 +1,6 @@
 #include "control/core/switching/switch_results.h"
 
+#include "control/core/access/visibility.h"
 #include "control/core/model/device_status.h"
 #include "control/core/model/verdicts.h"
 
@@ -268,6 +269,21 @@ void yk_switch_note_warnings(struct yk_switch *request)
     json_decref(powered);
 }
 
+/* True if the answer has the line only for a caller who sees its screen. A USB port that a switch
+ * moves needs no room, and a schedule reports only counts. */
+static bool needs_access(const struct yk_switch_line *line, const struct yk_device *screen)
+{
+    bool is_port = screen != nullptr && screen->kind == YK_KIND_USB;
+
+    if (line->of->is_part) {
+        return true;
+    }
+    if (yk_text_is(yk_text_of(line->of->row, "surface"), "schedule")) {
+        return false;
+    }
+    return is_port ? screen->room != nullptr : line->is_follower;
+}
+
 json_t *yk_switch_answer_results(const struct yk_switch *request)
 {
     json_t *results = json_array(), *powered = find_powered(request);
@@ -276,7 +292,7 @@ json_t *yk_switch_answer_results(const struct yk_switch *request)
     for (const struct yk_switch_line *line = request->lines; line != NULL; line = line->next) {
         const struct yk_device *screen = yk_device_find(request->control, line->screen.text);
 
-        if (request->is_part && !yk_sees_device(&rights, screen)) {
+        if (needs_access(line, screen) && !yk_sees_device(&rights, screen)) {
             continue;
         }
 
@@ -288,7 +304,8 @@ json_t *yk_switch_answer_results(const struct yk_switch *request)
         }
         add_warnings(line, powered, result);
         add_unconfirmed(line, result);
-        json_array_append_new(results, result);
+        json_array_append_new(results, yk_result_for(&rights, result));
+        json_decref(result);
     }
     json_decref(powered);
     return results;
