@@ -6,6 +6,7 @@
 
 #define YK_INPUT_SUFFIX "-input"
 #define YK_INPUT_SUFFIX_SIZE (sizeof YK_INPUT_SUFFIX - 1)
+#define YK_INPUT_NAME_SUFFIX " keyboard" /* after the name of the desk or computer */
 /* Bytes of the ID of a desk or a computer. */
 #define YK_DESK_ID_MAX (YK_ID_MAX - YK_INPUT_SUFFIX_SIZE)
 #define YK_DESK_DIGITS 9 /* the hotkey selects the first computers by number */

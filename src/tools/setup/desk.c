@@ -11,8 +11,6 @@
 #include "setup/power.h"
 #include "setup/source.h"
 
-#define NAME_SUFFIX " keyboard"
-
 /* ---- desks */
 
 static bool check_only_desk(const struct yk_inventory *inventory, struct yk_refusal *why)
@@ -80,8 +78,8 @@ static struct yk_options video_options(const struct yk_draft *input, struct yk_o
 static void derive_name(struct yk_draft *input, const char *name)
 {
     if (name != NULL && name[0] != '\0' && strcmp(name, input->video_id.text) != 0 &&
-        strlen(name) + strlen(NAME_SUFFIX) <= YK_NAME_MAX) {
-        json_object_set_new(input->node, "name", json_sprintf("%s" NAME_SUFFIX, name));
+        strlen(name) + strlen(YK_INPUT_NAME_SUFFIX) <= YK_NAME_MAX) {
+        json_object_set_new(input->node, "name", json_sprintf("%s" YK_INPUT_NAME_SUFFIX, name));
     } else {
         json_object_del(input->node, "name");
     }

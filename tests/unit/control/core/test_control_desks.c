@@ -4,6 +4,8 @@
 
 #define DESKS(who, wanted) ck_assert_str_eq(desks(who " GET /state"), wanted)
 #define INPUT_MEDIA(host) "{\"host\":\"10.0.0." #host "\",\"input_port\":9758}"
+#define NAMED(path, wanted) \
+    ck_assert_pstr_eq(json_string_value(trace_get("root GET " path, "name")), wanted)
 #define SETTLE() bar_pass(YK_SECOND)
 
 /* The first four nodes are consumers. An ID with a hyphen is a USB node's. Anna has only desk a. */
@@ -315,6 +317,34 @@ START_TEST(an_id_alone_makes_no_desk)
 }
 END_TEST
 
+START_TEST(a_keyboard_is_named_after_its_owner_unless_it_was_renamed)
+{
+    open_with_keyboards();
+    for (size_t i = 0; i < BAR_NODES; i++) {
+        bar.nodes[i].traits.can |= YK_SETTING_BIT(YK_SETTING_NAME);
+        bar_describe(bar.nodes[i].id);
+    }
+    CALL("root PUT /screens/a {'name':'Front desk'}", "ok");
+    CALL("root PUT /sources/x {'name':'Till'}", "ok");
+    NAMED("/sources/a-input", "Front desk keyboard");
+    NAMED("/screens/x-input", "Till keyboard");
+    SETTLE();
+    ck_assert_str_eq(bar_node("x-input")->settings.name, "Till keyboard");
+
+    bar_set("x", YK_SETTING_NAME, "Edit PC");
+    SETTLE();
+    NAMED("/screens/x-input", "Edit PC keyboard");
+
+    CALL("root PUT /sources/a-input {'name':'Red keyboard'}", "ok");
+    CALL("root PUT /screens/a {'name':'Back desk'}", "ok");
+    trace_restart();
+    NAMED("/sources/a-input", "Red keyboard");
+    CALL("root PUT /sources/a-input {'name':null}", "ok");
+    bar_pass(10 * YK_SECOND);
+    NAMED("/sources/a-input", "Back desk keyboard");
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -333,6 +363,7 @@ int main(void)
         control_pairs_a_keyboard_only_if_both_ends_are_linked,
         a_keyboard_that_follows_its_screen_is_logged_only_past_a_lock,
         an_id_alone_makes_no_desk,
+        a_keyboard_is_named_after_its_owner_unless_it_was_renamed,
         NULL,
     };
 

@@ -1,5 +1,6 @@
 /* name_sync.h - keeps the name that a device has in control and its `name` setting equal. The newer
- * stamp wins. */
+ * stamp wins. The keyboard of a desk or a computer is named after it, unless its stored name differs
+ * from its `derived_name`. */
 #pragma once
 
 #include "control/core/access/call.h"
