@@ -75,6 +75,7 @@ const IMPACT_LINES = [
   ["date", "These exception dates will no longer apply to this schedule", lostDateText],
   ["deferral", "These schedules will lose a skip or a delay"],
   ["account", "These accounts will lose a room"],
+  ["kept-computer", "These desks have no other computer, so they keep it until you choose another"],
   ["kept-source", "These screens keep showing a source that their room will not offer, until you switch them"],
   ["kept-fallback", "These screens keep a fallback that their room will not offer, until you change it"],
 ];

@@ -97,6 +97,7 @@ static void compare_device(struct yk_rehearsal *rehearsal, const struct yk_devic
 {
     struct yk_control *control = rehearsal->rights->control;
     const char *id = yk_device_id(was), *link = yk_device_link(was);
+    const json_t *computers = yk_desk_computers(yk_record(control, YK_BOX_NODES, id));
 
     if (yk_id_equal(&was->entry.id, &heir->entry.id)) {
         compare_uses(rehearsal, was, heir);
@@ -109,10 +110,11 @@ static void compare_device(struct yk_rehearsal *rehearsal, const struct yk_devic
         add_device(rehearsal, "link", was);
     }
     compare_settings(rehearsal, was, heir);
-    if (loses_computer(rehearsal, yk_desk_computers(yk_record(control, YK_BOX_NODES, id)))) {
+    if (loses_computer(rehearsal, computers)) {
         const struct yk_device *desk = yk_desk_owner(control, was);
 
-        add_device(rehearsal, "desk", desk != NULL ? desk : was);
+        add_device(rehearsal, json_array_size(computers) > 1 ? "desk" : "kept-computer",
+                   desk != NULL ? desk : was);
     }
 }
 
