@@ -15,6 +15,9 @@
 #define DELAY (2 * YK_MS) /* of a datagram */
 #define FLYING_MAX 1024
 
+/* Senders other than nodes. */
+enum { FROM_CONTROL = BAR_NODES_MAX, FROM_DESK };
+
 struct bar bar;
 
 static const struct yk_auth open_mode;
@@ -33,7 +36,7 @@ static struct yk_box_job box_job;
 static yk_time box_job_ends = YK_TIME_NEVER;
 static json_t *computed;
 static yk_time computed_at = YK_TIME_NEVER;
-static struct yk_version last_sent[BAR_NODES];
+static struct yk_version last_sent[BAR_NODES_MAX];
 
 static void send_bytes(struct yk_slice bytes, size_t sender)
 {
@@ -160,7 +163,7 @@ static void step_node(struct bar_node *node, struct yk_input input)
 
 static struct bar_node *find_node(const char *id)
 {
-    for (struct bar_node *node = bar.nodes; node < bar.nodes + BAR_NODES; node++) {
+    for (struct bar_node *node = bar.nodes; node < bar.nodes + BAR_NODES_MAX; node++) {
         if (yk_text_is(node->id, id)) {
             return node;
         }
@@ -238,7 +241,7 @@ static void send_from_desk(struct yk_frame *frame)
 
     frame->origin = yk_id_from("cli-desk");
     frame->seq = (uint64_t)EPOCH_NS + bar.now + ++count;
-    send_bytes((struct yk_slice){bytes, yk_frame_encode(frame, &open_mode, bytes)}, BAR_NODES + 1);
+    send_bytes((struct yk_slice){bytes, yk_frame_encode(frame, &open_mode, bytes)}, FROM_DESK);
 }
 
 void bar_set(const char *id, enum yk_setting key, const char *value)
@@ -288,7 +291,7 @@ static void send_for_control(struct yk_slice bytes)
         frame.type == YK_TYPE_INTENT ? find_node(intent->consumer.text) : NULL;
     struct yk_version *last = screen != NULL ? &last_sent[screen - bar.nodes] : NULL;
 
-    send_bytes(bytes, BAR_NODES);
+    send_bytes(bytes, FROM_CONTROL);
     bar.set_events += frame.type == YK_TYPE_EVT && frame.as.evt.event == YK_EVENT_SET;
     if (last != NULL && yk_version_compare(last, &intent->version) != 0) {
         *last = intent->version;
@@ -517,12 +520,14 @@ uint64_t bar_call(const char *format, ...)
 static void deliver(const struct flying *flying)
 {
     struct yk_slice bytes = {flying->bytes, flying->size};
-    uint8_t host = flying->sender < BAR_NODES ? bar.nodes[flying->sender].host : 0;
+    bool is_node = flying->sender < FROM_CONTROL;
+    uint8_t host = is_node ? bar.nodes[flying->sender].host
+                           : (uint8_t)(1 + BAR_NODES + flying->sender - FROM_CONTROL);
     struct yk_address from = {.ip = {10, 0, 0, host != 0 ? host : (uint8_t)(1 + flying->sender)},
                               .port = 9753};
-    uint16_t network = flying->sender < BAR_NODES ? bar.nodes[flying->sender].network : 0;
+    uint16_t network = is_node ? bar.nodes[flying->sender].network : 0;
 
-    for (struct bar_node *node = bar.nodes; node < bar.nodes + BAR_NODES; node++) {
+    for (struct bar_node *node = bar.nodes; node < bar.nodes + BAR_NODES_MAX; node++) {
         from.network = network ^ node->network;
         if (node->core != NULL && !node->is_deaf && !dice_chance(&bar.dice, bar.loss)) {
             step_node(node,
@@ -572,7 +577,7 @@ static void turn(yk_time until)
     if (bar.control != NULL && has_come(yk_control_deadline(bar.control), &until)) {
         bar_step((struct yk_control_input){.kind = YK_CONTROL_TICK});
     }
-    for (struct bar_node *node = bar.nodes; node < bar.nodes + BAR_NODES; node++) {
+    for (struct bar_node *node = bar.nodes; node < bar.nodes + BAR_NODES_MAX; node++) {
         if (node->core != NULL && has_come(yk_node_deadline(node->core), &until)) {
             step_node(node, (struct yk_input){.kind = YK_INPUT_TICK});
         }
@@ -620,7 +625,7 @@ void bar_open(uint64_t seed)
         {"news", "News"},   {"pc", "PC"},     {"keys", "Keys"}};
 
     bar_control(false);
-    for (size_t i = 0; i < BAR_NODES; i++) {
+    for (size_t i = 0; i < BAR_NODES_MAX; i++) {
         free(bar.nodes[i].core);
     }
     json_decref(json_pack("[o*, o*, o*, o*]", bar.disk, bar.answers, bar.events, bar.intents));

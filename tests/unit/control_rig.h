@@ -12,7 +12,8 @@
 #include "sim/dice.h"
 
 #define BAR_NODES 9
-#define BAR_SCREENS 5 /* the first nodes */
+#define BAR_SCREENS 5    /* the first nodes */
+#define BAR_NODES_MAX 32 /* a test may fill the further places, and give each a `host` */
 
 struct bar_node {
     const char *id, *name;
@@ -47,7 +48,7 @@ struct bar {
     size_t large_site;          /* likewise, as in the options; it needs `compute` */
     struct dice dice;
     unsigned loss; /* per mille, for each receiver */
-    struct bar_node nodes[BAR_NODES];
+    struct bar_node nodes[BAR_NODES_MAX];
 
     struct yk_control *control; /* NULL: it does not run */
     json_t *disk;               /* {records, log} */
