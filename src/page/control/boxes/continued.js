@@ -5,10 +5,13 @@ const CONTINUED_ADVICE_MS = 7 * 24 * 3600 * 1000;
 /** @typedef {{time_ms: number, backup_ms: number, box: string, old_box: string | null}} Continued */
 
 /**
- * A former first box still has a control server, but the site now runs on the box that has continued it.
- * @type {(box: string, image: BoxImage) => boolean}
+ * For a box with a control server: true if the site now runs on another box, which has continued it.
+ * @param {string} box
  */
-const runsThisSite = (box, image) => image.has_control && (model.boxes?.continued?.box ?? box) === box;
+const isFormerFirstBox = (box) => (model.boxes?.continued?.box ?? box) !== box;
+
+/** @type {(box: string, image: BoxImage) => boolean} */
+const runsThisSite = (box, image) => image.has_control && !isFormerFirstBox(box);
 
 /**
  * A former box has the name of its replacement, so only the address tells them apart.

@@ -235,7 +235,7 @@ const boxPanel = (() => {
     setHidden(view.log, !node);
     [view.report, view.restart].forEach((action) => setHidden(action, !isBox || !description?.nodes));
     [view.update, view.reset].forEach((action) => setHidden(action, !isBox || !description?.image));
-    setHidden(view.authority, !isBox || !description?.runs_control || webHosts().length === 0);
+    setHidden(view.authority, !isBox || !description?.runs_control || isFormerFirstBox(box) || webHosts().length === 0);
     setText(view.problem, sentence(description?.image?.problem ?? ""));
     setHidden(view.problem, !isBox || !description?.image?.problem);
     root.disabled = !mayOperate();
