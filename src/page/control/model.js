@@ -198,7 +198,7 @@ const isOnlyManaged = (source) => Boolean(source.content) && !hasAllRooms() && !
 
 function isOffered(screen, source) {
   const areLinked = hasAllRooms() && Boolean(screen.belongs && source.belongs); // a computer's port need not be in a desk's room
-  return areLinked || (!ordered().sourcesInRooms.has(source.id) && !isOnlyManaged(source)) || Boolean(model.rooms.get(screen.room)?.sources?.includes(source.id));
+  return areLinked || source.desk_room === screen.room || (!ordered().sourcesInRooms.has(source.id) && !isOnlyManaged(source)) || Boolean(model.rooms.get(screen.room)?.sources?.includes(source.id));
 }
 
 /**

@@ -18,8 +18,7 @@ const roomsOffering = (source) =>
  */
 function roomsWithDesk(source) {
   const rooms = roomsOffering(source);
-  const room = source.desk_part && model.screens.get(source.belongs ?? source.id.replace(/-input$/, ""))?.room;
-  return rooms && room ? [...new Set([room, ...rooms])] : rooms;
+  return rooms && source.desk_room ? [...new Set([source.desk_room, ...rooms])] : rooms;
 }
 
 /**

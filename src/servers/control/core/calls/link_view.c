@@ -129,6 +129,7 @@ static json_t *view_desk(const struct yk_rights *rights, const struct yk_device 
 void yk_link_view(const struct yk_rights *rights, const struct yk_device *device, json_t *view)
 {
     const json_t *settings = device->settings;
+    const struct yk_device *owner = yk_desk_owner(rights->control, device);
 
     if (device->role == YK_ROLE_CONSUMER) {
         json_object_set_new(view, "follows", visible(rights, yk_text_of(settings, "follows")));
@@ -138,7 +139,10 @@ void yk_link_view(const struct yk_rights *rights, const struct yk_device *device
     } else {
         json_object_set_new(view, "belongs", visible(rights, yk_text_of(settings, "belongs")));
     }
-    if (yk_desk_owner(rights->control, device) != NULL) {
+    if (owner != NULL) {
         json_object_set(view, "desk_part", json_true());
+    }
+    if (owner != NULL && device->role == YK_ROLE_PRODUCER && yk_has_room(rights, owner->room)) {
+        json_object_set_new(view, "desk_room", json_string(owner->room));
     }
 }
