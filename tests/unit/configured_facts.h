@@ -67,7 +67,9 @@ static inline void facts_add(json_t *facts, json_t *words, json_t *value)
         yk_text_is(table, "schedule_deferrals") && json_is_null(json_object_get(value, "own"));
 
     json_object_foreach (value, member, inner) {
-        if (!is_derived && !facts_ignore(table, member)) {
+        bool is_derived_name = json_equal(inner, json_object_get(value, "derived_name"));
+
+        if (!is_derived && !is_derived_name && !facts_ignore(table, member)) {
             json_t *longer = json_copy(words);
 
             json_array_append_new(longer, json_string(member));
