@@ -233,6 +233,24 @@ START_TEST(a_camera_gets_no_advice_for_web_pages)
 }
 END_TEST
 
+START_TEST(a_screens_own_fault_does_not_name_another_rooms_source)
+{
+    open_boxes();
+    CALL("root PUT /rooms/Terrace {'screens':['" BOX "']}", "ok");
+    CALL("root PUT /rooms/Office {'sources':['" MENU "']}", "ok");
+    CALL("root PUT /accounts/anna {'role':'operator','rooms':['Terrace']}", "ok");
+    bar_node(MENU)->media = "{\"channel\":7,\"group\":\"239.92.0.7\"}";
+    bar_node(BOX)->traits.decodes = YK_FORMAT_STREAM;
+    bar_power(MENU, true);
+    report(BOX, YK_FAULT_BAD_MEDIA, nullptr);
+    bar_describe(BOX);
+    pass(NOTICED);
+    MENTIONS(yk_text_of(view_of("screens", BOX), "why"), "cannot decode News");
+    ck_assert_str_eq(trace_members(trace_get("anna GET /state", "screens"), "why"),
+                     yk_fault_info(YK_FAULT_BAD_MEDIA)->detail);
+}
+END_TEST
+
 START_TEST(an_offline_box_needs_no_shell)
 {
     open_boxes();
@@ -346,6 +364,7 @@ int main(void)
                                   a_node_on_another_host_keeps_its_advice,
                                   a_page_with_a_login_form_is_not_called_a_camera,
                                   a_camera_gets_no_advice_for_web_pages,
+                                  a_screens_own_fault_does_not_name_another_rooms_source,
                                   an_offline_box_needs_no_shell,
                                   a_new_warning_is_shown_but_is_no_problem,
                                   a_reduced_picture_raises_no_alert,

@@ -263,7 +263,8 @@ static void describe_node(struct device *device, struct bar_node *node)
         snprintf(device->media, sizeof device->media,
                  "{\"host\":\"10.0.0.%d\",\"input_port\":9758}", node->host);
     } else if (device->type == TRANSMITTER) {
-        snprintf(device->media, sizeof device->media, "{\"channel\":%zu}", index);
+        snprintf(device->media, sizeof device->media,
+                 "{\"channel\":%zu,\"group\":\"239.92.0.%zu\"}", index, index);
     } else {
         snprintf(device->media, sizeof device->media, STREAM, index + 1,
                  chance(20) ? ",\"seal\":\"x\"" : "");

@@ -7,7 +7,7 @@
  * account. */
 const char *yk_view_type(const struct yk_rights *rights, const char *table, const char *key);
 /* True if a diagnosis has the ID of a device that the account does not see. It names no device
- * without its ID. */
+ * without its ID, except a screen's source. */
 bool yk_names_hidden_device(const struct yk_rights *rights, const char *text);
 /* Returns a new reference to a result of a switch, or to a copy whose text says nothing about a
  * source that the account does not see. */
