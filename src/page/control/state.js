@@ -3,7 +3,7 @@
 /**
  * `picture` is the source whose preview to draw. Without one, the box shows `icon`, `label` and `detail`.
  * @typedef {{severity: "red" | "amber" | "off" | null, label: string, detail: string, icon: string | null, picture: string | null}} DeviceState
- * @typedef {{id: string | null, kind?: string, look: string, note?: string | null, removed?: boolean, discovering?: boolean, desk_part?: boolean, desk_room?: string,
+ * @typedef {{id: string | null, kind?: string, look: string, note?: string | null, removed?: boolean, discovering?: boolean, desk_part?: boolean,
  *   laptop?: {ready: boolean, presenter: string | null}, warnings?: {code: string, label: string}[], caution?: Caution, verdict?: FaultyDevice["verdict"] | null}} SiteSource
  * @typedef {{code: string, label: string, hint: string, summary: string}} Caution
  * @typedef {HTMLElement & {frame?: HTMLElement}} PictureBox

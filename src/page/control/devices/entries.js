@@ -2,7 +2,7 @@
 
 /**
  * @typedef {ScreenView & PreviewSource & FaultyDevice & {host?: string | null, alias?: string, computer?: boolean, number: number | null, belongs?: string | null,
- *   everywhere?: boolean, replaceable: boolean, spares: string[], subnet?: string | null, box?: string | null, content?: boolean,
+ *   everywhere?: boolean, desk_room?: string, replaceable: boolean, spares: string[], subnet?: string | null, box?: string | null, content?: boolean,
  *   no_tv?: boolean, system?: string, network?: number, laptop?: SiteSource["laptop"],
  *   diagnosis?: {offline?: string, cause: string | null, remedy: string | null, about_appliance: boolean, presence: "lost" | "gone" | null}}} Device a screen or a source
  * @typedef {object} DeviceEntry
