@@ -1,5 +1,6 @@
 """One press does one thing, and no honest press is dropped. Events carry their own times, whatever the machine's load."""
 
+import datetime
 import time
 
 from case import equal, true
@@ -183,3 +184,28 @@ def test_the_queue_outlasts_a_look_at_another_browser_tab(lab: Lab) -> None:
         anna.wait_answer("Removed from the queue Bar TV 2")
         take_shot(anna, "queue-kept")
         anna.does("Take", answer="Done Bar TV 1: Sport")
+
+
+def test_a_second_tap_on_delay_delays_again_and_neighbouring_keys_both_count(lab: Lab) -> None:
+    venue = Venue(lab, {"Bar": ["TV 1", "TV 2"]}, ["Sky"], real=False)
+    venue.crowd.update("sky", can=["tv_channel"], tuned={"channel": "206"})
+    venue.put("salvos", "Close", lines=[{"screen": "*", "source": None}])
+    due = datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=1)
+    venue.put("schedules", "Close", salvo="Close", date=f"{due:%F}", times=[f"{due:%H:%M}"])
+    with venue.page(size=SIZES[2]) as anna:
+        anna.press("#next-run .run-words")
+        place = anna.find(".next-runs [name=delay]")
+        anna.press(".next-runs [name=delay]")
+        anna.wait_text("dialog", "Undo delay")
+        equal(anna.find(".next-runs [name=delay]"), place, "the place of Delay beside Undo delay")
+        anna.keys("Escape")
+
+        anna.press(SKY)
+        anna.press("Channel")
+        anna.press("1")
+        delay = """const [one, two] = ["1", "2"].map((key) => [...document.querySelectorAll("dialog button")]
+            .find((button) => button.textContent === key));
+          const {right: x, top: y} = one.getBoundingClientRect();
+          one.dispatchEvent(new MouseEvent("click", {bubbles: true, detail: 1, clientX: x, clientY: y}));
+          return pressGuardDelay(two, x + 12, y)"""
+        equal(anna.run(delay), 0, "the wait for a key beside the last one")

@@ -37,7 +37,7 @@ const pressGuardDelay = (() => {
   let pastLayouts = [];
   let changedAt = 0;
   let surveyTimer = 0;
-  /** @type {{control: Element | null, x: number, y: number, at: number} | null} the last press that has counted */
+  /** @type {{control: Element & {repeats?: boolean} | null, x: number, y: number, at: number} | null} the last press that has counted */
   let last = null;
   /** @type {{slider: HTMLInputElement | null, value: string} | null} the press that is being ignored */
   let ignored = null;
@@ -108,8 +108,11 @@ const pressGuardDelay = (() => {
    * @type {(control: Element & {repeats?: boolean}, x: number, y: number) => boolean}
    */
   function isRepeat(control, x, y) {
+    if (control.repeats && last?.control?.repeats) {
+      return false;
+    }
     if (control === last?.control) {
-      return !control.repeats && !control.matches(FIELDS);
+      return !control.matches(FIELDS);
     }
     return last !== null && Math.hypot(x - last.x, y - last.y) <= DOUBLE_TAP_PX;
   }
