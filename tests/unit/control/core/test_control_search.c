@@ -121,6 +121,8 @@ START_TEST(settings_and_channels_are_found_as_they_are_shown)
     FINDS("root", "channel 206 golf", "7");
     FINDS("root", "fallback satellite", "8");
     FINDS("root", "captions on", "9");
+    CALL("root PUT /walls/Arena {'layout':'1x2','screens':['tv-2','tv-10']}", "ok");
+    FINDS("root", "arena muted", "6");
 }
 END_TEST
 

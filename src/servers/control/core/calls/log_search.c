@@ -11,6 +11,7 @@
 #include "base/name.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/edit_summary.h"
+#include "control/core/model/wall_record.h"
 #include "diagnosis/label.h"
 
 #define DIGITS "0123456789"
@@ -64,6 +65,25 @@ static json_t *name_channels(const struct yk_device *source)
     return names;
 }
 
+/* A row names a video wall in place of its screens. */
+static void label_walls(json_t *labels, const struct yk_rights *rights)
+{
+    const char *name = NULL;
+    json_t *wall = NULL;
+
+    json_object_foreach (yk_records(rights->control, YK_WALLS), name, wall) {
+        json_t *ids = yk_sees_wall(rights, wall) ? yk_wall_screens(rights->control, wall) : NULL;
+
+        for (size_t i = 0; i < json_array_size(ids); i++) {
+            json_t *label = json_object_get(labels, json_string_value(json_array_get(ids, i)));
+
+            json_object_set_new(label, "name",
+                                json_sprintf("%s %s", yk_text_of(label, "name"), name));
+        }
+        json_decref(ids);
+    }
+}
+
 static json_t *label_devices(const struct yk_rights *rights)
 {
     json_t *labels = json_object();
@@ -82,6 +102,7 @@ static json_t *label_devices(const struct yk_rights *rights)
                     device->role == YK_ROLE_PRODUCER ? name_channels(device) : NULL));
         }
     }
+    label_walls(labels, rights);
     return labels;
 }
 
