@@ -155,7 +155,7 @@ function outcomeOf({ lines, title, isUndo }) {
   if (failed.length + faulty.length > 0) {
     const ids = faulty.map((line) => line.screen);
     const bold = failed.length > 0 ? failureHeading(lines, isUndo) : `${done}, but check ${faulty.every(isTuning) ? count(ids.length, "channel") : screenCountText(ids)}`;
-    const texts = [darkText(dark), linesText(failed, refusalText), linesText(faulty, doubtText), linesText(unseen, () => done.toLowerCase() + ", but the TV is off")];
+    const texts = [linesText(failed, refusalText), darkText(dark), linesText(faulty, doubtText), linesText(unseen, () => done.toLowerCase() + ", but the TV is off")];
     return { bold, text: texts.filter(Boolean).join("\n"), severity: "bad", offer: turnOn };
   }
   if (unseen.length > 0) {
