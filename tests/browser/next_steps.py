@@ -37,12 +37,15 @@ def make_site(lab: Lab) -> Venue:
     for code in WARNINGS:
         venue.crowd.add(f"warns-{code}", "consumer", code, **{"warnings" if code in IN_WARNINGS else "faults": [code]})
     venue.crowd.add("good", "producer", "Good")
+    venue.crowd.add("asked", "consumer", "Asked")
     venue.control.wait_heard(*venue.crowd.nodes)
     for code in FAULTS:
         venue.crowd.fail(f"source-{code}", "error", "a report; run yoke why", [code])
         venue.crowd.fail(f"own-{code}", "error", "a report; run yoke why", [code])
     venue.crowd.stop("source-offline")
     venue.crowd.stop("own-offline")
+    venue.crowd.stop("asked")
+    venue.control.call("POST", "/switch", {"screens": ["asked"], "source": "good"})
     return venue
 
 
@@ -56,11 +59,23 @@ def test_staff_get_a_next_step_for_every_fault(lab: Lab) -> None:
     true(len(FAULTS) > 60 and len(WARNINGS) > 40, "faults.def was read")
     venue = make_site(lab)
     expected = {f"{kind}-{code}" for kind in ("source", "own") for code in [*FAULTS, "offline"]}
-    expected |= {"shows-offline", "shows-no-signal", "shows-process-failed"}
+    expected |= {"asked", "shows-offline", "shows-no-signal", "shows-process-failed"}
     with venue.page("Sam", "staff") as staff:
         staff.wait("every fault", lambda: expected <= set(staff.run(TEXTS)))
         texts = staff.run(TEXTS)
+        true("It will switch" in texts["asked"], "an offline screen that was switched is among the texts")
         true("warns-no-tv" in texts, "a warning that staff see is among the texts")
         equal({node: text for node, text in texts.items() if not NEXT_STEP.search(text)}, {}, "without a next step")
         equal({node: text for node, text in texts.items() if SHELL.search(text)}, {}, "with advice for a shell")
         check_ended_session(venue, staff)
+
+
+def test_another_rooms_source_has_a_next_step_but_no_id_while_it_is_offline(lab: Lab) -> None:
+    venue = Venue(lab, {"Bar": ["TV"], "Office": ["TV"]}, ["Payroll"], real=False)
+    venue.control.switch(["bar-tv"], "payroll")
+    venue.put("rooms", "Office", sources=["payroll"])
+    venue.crowd.stop("payroll")
+    with venue.page("Sam", "staff", ["Bar"]) as staff:
+        staff.select("bar-tv")
+        staff.wait_hint("Unknown source is offline. Check its power and network cable, or switch to another source.")
+        true("payroll" not in staff.text("body").lower(), "the page does not name the source")

@@ -350,6 +350,7 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
     if (fault == YK_FAULT_OTHER_NETWORK && !writer->verdict->is_on_box) {
         PUT(writer, "cannot show %s: %s", source_label(label, peers, &peer->pairing.producer),
             yk_reach_refusal(yk_formats_of(source)));
+        advise(writer, yk_verdict_staff_remedy(writer->verdict));
         return true;
     }
     if (yk_fault_is(fault, YK_IS_OF_DEVICE) && peer->state != YK_STATE_ERROR &&

@@ -15,13 +15,17 @@ const offlineAdvice = () =>
 const reportText = ({ why, verdict }) => sentence((hasRole("operator") && why) || verdict.detail);
 
 /**
- * The report and the next step. The server chooses one that this account can follow.
+ * The server chooses a next step that this account can follow. Staff have the fault's label, and get only that
+ * step, so that it fits on a phone.
  * @param {FaultyDevice} device
  */
-const reportWithRemedy = (device) =>
-  hasRole("operator") && device.diagnosis?.remedy
-    ? reportText(device)
-    : `${reportText(device)} ${sentence(device.verdict.remedy)}`;
+function reportWithRemedy(device) {
+  const remedy = sentence(device.verdict.remedy);
+  if (!hasRole("operator")) {
+    return remedy;
+  }
+  return device.diagnosis?.remedy ? reportText(device) : `${reportText(device)} ${remedy}`;
+}
 
 /**
  * "transmitter at 10.0.5.21"
@@ -97,7 +101,7 @@ function faultText(screen) {
     case "network-cut-off":
     case "relay-down":
       return screen.asked && !droppedText(screen)
-        ? `${label}${sinceText(screen)}. It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.`
+        ? `${deviceFaultText(screen)} It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.`
         : deviceFaultText(screen);
     case "source-offline":
       return screen.verdict.uncontrolled

@@ -67,8 +67,8 @@ function deviceName({ id, name }, role = "device") {
     return (device.room && device.room !== device.name ? nameText(device.room) + " " : "") + shortName(device);
   }
   // A source that is not online may as well have been removed.
-  if (role === "source" && !hasAllRooms() && !screenList().some(({ verdict }) => verdict?.code === "source-offline" && verdict.node === id)) {
-    return HIDDEN_SOURCE;
+  if (role === "source" && !hasAllRooms()) {
+    return screenList().some(({ verdict }) => verdict?.code === "source-offline" && verdict.node === id) ? "Unknown source" : HIDDEN_SOURCE;
   }
   return GENERATED_ID.test(id) ? "Unknown " + role : nameText(id);
 }
