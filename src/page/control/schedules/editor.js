@@ -11,7 +11,7 @@ const NIGHT_UNTIL = "06:00";
  * @returns {{root: HTMLElement, value: () => string[]}}
  */
 function timeFields(times) {
-  const root = make("div", "field-row times");
+  const root = forMember("times", make("div", "field-row times"));
   const more = button("Add a time", () => add("").focus());
   const inputs = () => [...root.querySelectorAll("input")];
   /** @param {string} value */
@@ -44,7 +44,7 @@ function weekdayField(chosen) {
   const root = checkGroup("Days", ...WEEKDAYS.map((day, index) => labelled(capitalised(day), boxes[index])));
   root.classList.add("weekdays");
   return {
-    root,
+    root: forMember("days", root),
     value: () => WEEKDAYS.filter((_, index) => boxes[index].checked),
     isAll: () => boxes.every(({ checked }) => checked),
   };
@@ -64,7 +64,7 @@ function dayFields(old) {
   );
   const days = weekdayField(old.days);
   const date = inputOf({ type: "date", value: old.date ?? "", max: "9999-12-31", required: true });
-  const dateField = labelled("Date", date);
+  const dateField = labelled("Date", forMember("date", date));
   const update = () => {
     date.disabled = dateField.hidden = repeat.value === "weekly";
     days.root.hidden = !date.disabled;
@@ -113,7 +113,7 @@ function nightField(old) {
  * @returns {{root: HTMLElement, value: () => string[]}}
  */
 function pauseFields(ranges) {
-  const root = make("div", "field-rows");
+  const root = forMember("except", make("div", "field-rows"));
   const more = button("Add days without runs", () => add("").focus());
   const rows = () => [...root.querySelectorAll(".field-row")];
   const limit = () => setUsable(more, rows().length < SCHEDULE_EXCEPTIONS_MAX);
@@ -163,13 +163,29 @@ function freeScheduleName(stem, taken) {
 // ---- the dialog
 
 /**
+ * When the schedule next changes a screen, which `next_local` does not say after a delay or a skip.
+ * Undefined if no run is planned, or the next one is skipped on all screens.
+ * @param {Schedule} schedule
+ * @returns {string | undefined}
+ */
+function nextRunLocal({ id, next_local: next, deferred }) {
+  /** @param {UpcomingRun} run */
+  const isNext = (run) => run.schedule === id && run.due_local === next;
+  const isOnTime =
+    !deferred.some(isNext) || model.upcoming.runs.filter(isNext).some(({ status }) => status === "on-time");
+  const delayed = deferred.filter(({ status, waits }) => status === "delayed" && !waits);
+  return [isOnTime && next, ...delayed.map((run) => run.time_local)].filter(Boolean).sort()[0];
+}
+
+/**
  * What is wrong with the schedule, and how it has run.
  * @param {Schedule | undefined} schedule
  * @param {WeekRun} [run] the one that was pressed
  * @returns {HTMLElement[]}
  */
 function scheduleFacts(schedule, run) {
-  const { problem, last, deferred = [], next_local: next } = schedule ?? {};
+  const { problem, last, deferred = [] } = schedule ?? {};
+  const next = schedule && nextRunLocal(schedule);
   const warning = noticeBox();
   const facts = make("dl", "schedule-facts");
   /** @type {(title: string, local: string, text: string) => void} */
@@ -238,11 +254,9 @@ async function saveSchedule(old, name, send) {
       skips.length > 0 && `A run is skipped on ${fewText(skips)}. To restore it, edit the exception date.`;
     say("Saved with a warning", [conflicts, skipText].filter(Boolean).join("\n"), "waiting");
   } else if (!answer.error) {
-    say(
-      "Saved",
-      `${nameText(name)}: ${answer.next_local ? "next run on " + localTimeText(answer.next_local) : "no run is planned"}.`,
-      "good",
-    );
+    const next = nextRunLocal(answer);
+    const noRun = answer.next_local ? "the next run is skipped" : "no run is planned";
+    say("Saved", `${nameText(name)}: ${next ? "next run on " + localTimeText(next) : noRun}.`, "good");
   }
   return answer;
 }
@@ -256,7 +270,7 @@ function editSchedule(old, run) {
     [["", "Select a preset"], ...idsOf(salvoList()).map((/** @type {string} */ id) => [id, nameText(id)])],
     model.salvos.has(old.salvo) ? old.salvo : "",
   );
-  const nameField = nameInput({ value: old.name ?? "", placeholder: "Same as the preset" });
+  const nameField = forMember("name", nameInput({ value: old.name ?? "", placeholder: "Same as the preset" }));
   const days = dayFields(old);
   const times = timeFields(old.times ?? [""]);
   const night = nightField(old);
@@ -300,7 +314,7 @@ function editSchedule(old, run) {
     },
   );
   followForm(dialog, () => night.update(times.value(), Boolean(days.value().days)));
-  showBesideSave(dialog, () => (old.enabled === false ? "" : firstRunText(read())));
+  showBesideSave(dialog, () => (old.enabled === false ? "" : firstRunText({ ...read(), deferred: old.deferred })));
 }
 
 /**

@@ -13,10 +13,10 @@ function scheduleNow() {
 }
 
 /**
- * Exception dates are not counted.
+ * Exception dates are not counted. Empty for a run that is delayed or skipped, which the editor lists at its top.
  * @param {Partial<Schedule>} schedule as far as the form is filled in
  */
-function firstRunText({ days, date, times, night_until: nightUntil, except }) {
+function firstRunText({ days, date, times, night_until: nightUntil, except, deferred = [] }) {
   const now = scheduleNow();
   if (!now || times.length === 0 || !(date || days?.length)) {
     return "";
@@ -28,7 +28,7 @@ function firstRunText({ days, date, times, night_until: nightUntil, except }) {
     const runs = isDue && !isPaused ? times.map((time) => eveningLocal(evening, time, time <= (nightUntil ?? ""))) : [];
     const first = runs.sort().find((local) => local > now);
     if (first) {
-      return "First run: " + localTimeText(first);
+      return deferred.some((run) => run.due_local === first) ? "" : "First run: " + localTimeText(first);
     }
   }
   return "No run in the next 12 months";
