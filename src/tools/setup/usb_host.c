@@ -23,6 +23,7 @@
 
 struct source {
     struct yk_id id;
+    char name[YK_NAME_BYTES_MAX + 1]; /* or its ID */
     char file[YK_PATH_MAX];
     int port;
     bool is_encrypted;
@@ -72,6 +73,8 @@ static void add_other(struct host *host, const struct yk_known_node *node)
         host->others = yk_array_grow(host->others, host->other_count, sizeof *host->others);
         other = &host->others[host->other_count++];
         other->id = node->id;
+        snprintf(other->name, sizeof other->name, "%s",
+                 node->name[0] != 0 ? node->name : node->id.text);
         snprintf(other->file, sizeof other->file, "%s", node->file);
         other->port = YK_USBIP_TCP_PORT;
         json_unpack(root, "{s:{s:i}}", "media", "port", &other->port);
@@ -198,6 +201,18 @@ static bool check_use(const struct host *host, const char *busid, bool is_named)
     return true;
 }
 
+static const char *name_exporter(const struct host *host, const char *busid,
+                                 const struct yk_usbip_device *device)
+{
+    for (size_t i = 0; i < host->other_count; i++) {
+        if (names_device(&host->others[i], busid, device) ||
+            has_in_socket(&host->others[i], busid)) {
+            return host->others[i].name;
+        }
+    }
+    return "another program";
+}
+
 static void check_device(void *owner, const char *busid, const struct yk_usbip_device *device)
 {
     struct host *host = owner;
@@ -205,10 +220,11 @@ static void check_device(void *owner, const char *busid, const struct yk_usbip_d
 
     if (!host->is_refused && is_named && strcmp(device->driver, YK_USBIP_HOST_DRIVER) == 0 &&
         !names_device(&host->former, busid, device) && !has_in_socket(&host->former, busid)) {
-        host->is_refused = !yk_refuse(host->why, YK_EXIT_CONFIG,
-                                      "--device: the device in %s is already exported; remove the "
-                                      "node that uses it, or run \"usbip unbind -b %s\"",
-                                      busid, busid);
+        host->is_refused =
+            !yk_refuse(host->why, YK_EXIT_CONFIG,
+                       "--device: the device in %s is already exported by %s; remove "
+                       "the node that uses it, or run \"usbip unbind -b %s\"",
+                       busid, name_exporter(host, busid, device), busid);
         yk_blame(host->why, YK_REFUSED_INVALID, "--device");
     }
     if (!host->is_refused && (is_named || has_in_socket(&host->added, busid))) {
