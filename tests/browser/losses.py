@@ -141,6 +141,7 @@ def check_label_in_a_box_error(menu: Menu, admin: Person) -> None:
         fill(admin, "Last day", "2099-01-01")
         admin.press("Save")
         admin.wait_text(".form-problem", "First day: 2099-02-01 is after the last day")
+        equal(admin.run("return document.activeElement.dataset.member"), "first_day", "the focus")
     admin.wait_answer("Not saved First day: 2099-02-01")
     admin.press("Dismiss")
 

@@ -80,7 +80,7 @@ function saveFromServer(path) {
 
 const inputOf = (properties) => Object.assign(make("input"), { autocomplete: "off", ...properties });
 const nameInput = (properties) => inputOf({ maxLength: NAME_LENGTH_MAX, dir: "auto", spellcheck: false, ...properties });
-const newNameInput = (placeholder, value = "") => nameInput({ placeholder, value, required: true, pattern: ".*\\S.*" });
+const newNameInput = (placeholder, value = "") => forMember("name", nameInput({ placeholder, value, required: true, pattern: ".*\\S.*" }));
 const checkbox = (checked = false) => inputOf({ type: "checkbox", checked });
 
 function labelled(text, field) {
@@ -211,10 +211,10 @@ const memberField = (dialog, member = "") => dialog.querySelector(`[data-member=
  */
 function showFormError(dialog, { text, field: member, detail, prompt }) {
   const field = memberField(dialog, member);
-  const label = field?.closest(".field, fieldset")?.firstChild.textContent;
+  const label = (field?.closest(".check") ?? field?.closest(".field, fieldset")?.firstChild)?.textContent;
   setText(dialog.querySelector("form > .form-problem"), sentence(prompt ?? (label && detail ? `${label}: ${detail}` : text)));
   field?.closest("details")?.setAttribute("open", "");
-  (field?.querySelector("input") ?? field)?.focus();
+  (field?.querySelector("input, select") ?? field)?.focus();
 }
 
 // Stays open, with the error, until submit() resolves to a good answer. Without `action` it only shows something.

@@ -86,7 +86,7 @@ const fileTimes = (() => {
     const days = weekdayField(file.days);
     const [from, to] = [0, 1].map((index) => inputOf({ type: "time", value: file.hours?.split("-")[index] ?? "" }));
     return {
-      first: inputOf({ type: "date", value: file.first_day ?? "", max: "9999-12-31" }),
+      first: forMember("first_day", inputOf({ type: "date", value: file.first_day ?? "", max: "9999-12-31" })),
       parts: [days.root, nest(make("div", "field-row"), labelled("From", from), labelled("To", to))],
       value: () => ({
         days: days.isAll() ? null : days.value(),
@@ -100,7 +100,7 @@ const fileTimes = (() => {
    * @type {(playlist: Playlist, file: ContentFile) => void}
    */
   function ask(playlist, file) {
-    const last = inputOf({ type: "date", value: file.last_day ?? "", max: "9999-12-31" });
+    const last = forMember("last_day", inputOf({ type: "date", value: file.last_day ?? "", max: "9999-12-31" }));
     const more = hoursFields(file);
     const read = () => ({ last_day: last.value || null, first_day: more.first.value || null, ...more.value() });
     const editsOf = trackEdits(read, file);

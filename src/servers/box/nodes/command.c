@@ -49,6 +49,7 @@ static bool explain_result(struct yk_box_reply *reply, const json_t *result, con
     const char *reason = yk_box_text_of(result, "reason"), *cause = yk_box_text_of(result, "cause");
     const char *option = yk_box_text_of(result, "option");
     const struct place *place = places;
+    bool is_row = json_object_get(result, "row") != NULL;
 
     while (place->option != NULL && strcmp(place->option, option) != 0) {
         place++;
@@ -60,11 +61,12 @@ static bool explain_result(struct yk_box_reply *reply, const json_t *result, con
         return yk_box_fail(reply, YK_BOX_CONFLICT, "name",
                            "another screen or source has this name; choose another");
     }
-    if (place->field == NULL && json_object_get(result, "row") == NULL) {
+    if (place->field == NULL && !is_row) {
         return yk_box_fail(reply, YK_BOX_FAILED, NULL,
                            "\"yoke %s\" failed on the box: %s; " YK_BOX_REMEDY, verb, cause);
     }
-    return yk_box_fail(reply, YK_BOX_INVALID, place->field, "%s; %s", cause,
+    return yk_box_fail(reply, YK_BOX_INVALID, place->field, "%s%s%s; %s",
+                       is_row ? "" : place->field, is_row ? "" : ": ", cause,
                        json_is_false(json_object_get(result, "needs_shell"))
                            ? yk_box_text_of(result, "remedy")
                            : place->remedy);

@@ -268,7 +268,7 @@ START_TEST(a_preset_keeps_only_whole_walls_and_waits_for_an_offline_screen)
 {
     trace_open();
     REFUSED("marc PUT /salvos/Match {'lines':[" LINE("tv-1", "sat", 1) "]}", "400 syntax",
-            "with tv-1 has no screen");
+            "with TV 1 has no screen");
     REFUSED(
         "marc PUT /salvos/Match {'lines':[" LINE("tv-1", "sat", 1) "," LINE("tv-1", "sat", 2) "]}",
         "400 syntax", "tv-1 has two tiles");

@@ -37,9 +37,10 @@ bool yk_check_name_unused(struct yk_call *call, const char *name, const char *ow
         bool is_visible = yk_view_type(&call->rights, call->table, holder) != NULL;
 
         if (!yk_text_is(holder, own)) {
-            return yk_call_refuse(
-                call, own == NULL && !is_visible ? YK_ERROR_FORBIDDEN : YK_ERROR_TWICE,
-                "the name %s is already in use; choose another", is_visible ? holder : name);
+            return yk_call_refuse(yk_call_about(call, "name"),
+                                  own == NULL && !is_visible ? YK_ERROR_FORBIDDEN : YK_ERROR_TWICE,
+                                  "the name %s is already in use; choose another",
+                                  is_visible ? holder : name);
         }
     }
     return true;
@@ -81,7 +82,7 @@ static bool check_holders(struct yk_call *call, const struct yk_device *device, 
 
         if (other != device && other->role == device->role && !may_share(device, other, name) &&
             json_object_get(json_object_get(call->changes, "devices"), id) != json_null()) {
-            return yk_call_refuse(call, YK_ERROR_TWICE,
+            return yk_call_refuse(yk_call_about(call, "name"), YK_ERROR_TWICE,
                                   "the name %s is already in use by %s %s (%s); choose another",
                                   name, yk_role_word(other->role), yk_device_name(other), id);
         }
@@ -94,7 +95,7 @@ static bool check_walls(struct yk_call *call, const struct yk_device *device, co
     const json_t *wall = json_array_get(yk_index_records(call->control, YK_WALLS, name), 0);
 
     return device->role != YK_ROLE_CONSUMER || wall == NULL ||
-           yk_call_refuse(call, YK_ERROR_TWICE,
+           yk_call_refuse(yk_call_about(call, "name"), YK_ERROR_TWICE,
                           "the name %s is already in use by the video wall %s; choose another",
                           name, json_string_value(wall));
 }

@@ -24,6 +24,7 @@ static bool check_holders(struct yk_call *call, const char *name, const json_t *
         if (device->role != YK_ROLE_CONSUMER) {
             continue;
         }
+        yk_call_about(call, "name");
         return yk_sees_device(&call->rights, device)
                    ? yk_call_refuse(call, YK_ERROR_TWICE,
                                     "the name %s is already in use by screen %s (%s); choose "

@@ -240,6 +240,13 @@ bool yk_check_walls(struct yk_call *call, const json_t *lines, const char *remed
     if ((repeated = find_repeated(all)) != NULL) {
         problem = json_sprintf("%s has two tiles", repeated);
     }
+    for (i = 0; i < all.count; i++) { /* only now, because screens of two rooms may share a name */
+        const struct yk_device *screen = yk_device_find(call->control, all.list[i].screen);
+
+        if (screen != nullptr && yk_sees_device(&call->rights, screen)) {
+            all.list[i].screen = yk_device_name(screen);
+        }
+    }
     while (problem == NULL && next_group(all, &group)) {
         problem = describe_gap(&group);
     }
