@@ -247,7 +247,7 @@ const boxPanel = (() => {
    */
   function render(device) {
     const box = boxOf(device)?.id;
-    setHidden(root, !box);
+    setHidden(root, !box || Boolean(boxReplacement.causeOf(device)));
     if (!box) {
       shown = null;
       return;

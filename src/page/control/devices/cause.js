@@ -110,7 +110,7 @@ function entryCause(entry) {
     };
   }
   if (faultOf(device) && device.verdict) {
-    return { severity, ...faultCause(device) };
+    return { severity, ...(boxReplacement.causeOf(device) ?? faultCause(device)) };
   }
   if (deskWords(device)?.isWarning) {
     return { severity, ...deskCause(device) };

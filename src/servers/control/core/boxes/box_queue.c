@@ -270,11 +270,13 @@ static void refuse_offline(struct yk_control *control, struct yk_box_order *orde
 {
     const char *box = order->job.request.box;
     bool was_sent = result->outcome == YK_BOX_INTERRUPTED;
-    char text[YK_REFUSAL_MAX] = "";
+    char text[YK_REFUSAL_MAX] = "the box";
 
-    yk_append(text, sizeof text, "", "the box %s at %s %s (%.300s); check its power and network%s",
-              yk_box_name(control, box), order->job.addresses[0],
-              was_sent ? "stopped responding" : "is offline",
+    if (yk_device_find(control, box) != nullptr) { /* or it has only its generated ID */
+        yk_append(text, sizeof text, " ", "%s", yk_box_name(control, box));
+    }
+    yk_append(text, sizeof text, " ", "at %s %s (%.300s); check its power and network%s",
+              order->job.addresses[0], was_sent ? "stopped responding" : "is offline",
               result->outcome == YK_BOX_WRONG_SECRET
                   ? "another box has its address, or it was reset"
                   : result->reply.error,

@@ -170,6 +170,10 @@ json_t *yk_heirs_summary(const struct yk_control *control)
         json_object_set_new(counts, member, json_integer(yk_integer_of(counts, member) + 1));
         json_object_update_new(counts,
                                json_pack("{s:s*}", "returned", returned_box(control, &heir)));
+        if (heir.state == YK_HEIR_FAILED) {
+            json_object_update_missing_new(counts, json_pack("{s:[]}", "failed"));
+            json_array_append_new(json_object_get(counts, "failed"), json_string(heir.former));
+        }
     }
     json_decref(boxes);
     return list;
