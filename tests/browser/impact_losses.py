@@ -93,7 +93,7 @@ def test_the_check_names_the_dates_and_skips_of_a_schedule(lab: Lab) -> None:
         )
 
         press(admin, ".schedule-row:has([aria-label='Open enabled']) button", "Delete schedule")
-        admin.wait_text(WARNING, "These exception dates will no longer apply to this schedule: Closed (4 Jun 2035).")
+        admin.wait_text(WARNING, "will be deleted, because they change no other schedule: Closed (4 Jun 2035).")
         admin.press("Cancel")
 
         admin.run("confirmDelete('salvos', 'Close', '')")

@@ -278,7 +278,13 @@ static inline json_t *facts_lost(const json_t *before, const json_t *after,
     char text[FACT_SIZE];
 
     json_object_foreach (json_object_get(before, "facts"), key, fact) {
-        if (!fact_is_kept(fact, after, edit) && !fact_is_own(fact, before, edit)) {
+        /* A skip is part of its schedule, whose own loss is a fact too. */
+        bool is_of_deleted =
+            yk_text_is(fact_word(fact, 0), "schedule_deferrals") &&
+            yk_text_of(json_object_get(after, "names"), fact_word(fact, 1)) == NULL;
+
+        if (!is_of_deleted && !fact_is_kept(fact, after, edit) &&
+            !fact_is_own(fact, before, edit)) {
             json_object_set(lost, fact_loss(text, fact, json_object_get(before, "names")),
                             json_true());
         }

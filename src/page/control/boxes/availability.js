@@ -45,6 +45,14 @@ function availabilityField({ label = "Available in", isPrivate = false, isOption
     root,
     setNeeded,
     offer,
+    /** @type {(id: string) => PlannedEdit[]} what save() does to a known source, in the form that the check takes */
+    edits(id) {
+      const sources = [...(model.rooms.get(room())?.sources ?? []), id];
+      const [path, body] = room()
+        ? [pathOf("rooms", room()), { sources }]
+        : [pathOf("sources", id), { everywhere: true }];
+      return isChosen() ? [{ method: "PUT", path, body }] : [];
+    },
     /** @type {(source: {id: string, name: string}) => unknown} also reports the result */
     save: (source) =>
       isChosen() &&

@@ -137,7 +137,9 @@ const boxNodes = (() => {
       input: () => [box.value, settings()],
       async save(showProgress) {
         const node = { name: name.isConnected ? name.value.trim() : undefined, ...settings() };
-        const answer = await create(dialog, box.value, node, showProgress);
+        const edit = { method: "POST", path: pathOf("boxes", box.value) + "/nodes", body: node };
+        const send = () => create(dialog, box.value, node, showProgress);
+        const answer = await ("picture" in node ? unlessItBreaks([edit, ...fields.laterEdits()], send) : send());
         if (!answer.error) {
           fields.added?.({ id: answer.node, name: node.name }, answer.link);
           availability?.save({ id: answer.node, name: node.name });
@@ -181,30 +183,29 @@ const boxNodes = (() => {
   function change(box, description, node, focusedMember) {
     const type = nodeTypeOf(node);
     const fields = type.fields(node);
+    const hint = make(
+      "p",
+      "quiet",
+      node.type === "appliance"
+        ? "Saving does not restart the device."
+        : "Saving restarts it briefly. Its routes and presets are kept.",
+    );
     fields.offer?.(description);
+    fields.root.addEventListener("input", () => setHidden(hint, Boolean(fields.read().no_tv)));
     const dialog = openForm(type, {
       title: "Change " + deviceName(node),
       action: "Save",
       trust: fields.trust,
-      parts: [
-        fields.root,
-        make(
-          "p",
-          "quiet",
-          node.type === "appliance"
-            ? "Saving does not restart the device."
-            : "Saving restarts it briefly. Its routes and presets are kept.",
-        ),
-      ],
+      parts: [fields.root, hint],
       input: () => [box, { type: node.type, node: node.id, ...fields.read() }],
       async save(showProgress) {
         if (Object.keys(fields.read()).length === 0) {
           return {};
         }
-        showProgress(fields.read().power_test ? "Switching the display off and on." : "Saving.");
-        const answer = await askBox("PUT", box, pathOf("nodes", node.id), {
-          revision: node.revision,
-          ...fields.read(),
+        const [path, body] = [pathOf("nodes", node.id), { revision: node.revision, ...fields.read() }];
+        const answer = await unlessItBreaks([{ method: "PUT", path: pathOf("boxes", box) + path, body }], () => {
+          showProgress(fields.read().power_test ? "Switching the display off and on." : "Saving.");
+          return askBox("PUT", box, path, body);
         });
         boxPanel.reload();
         if (!answer.error) {

@@ -8,6 +8,7 @@
  * @property {(fingerprint: string) => void} [trust] accepts a certificate until the address is edited
  * @property {() => boolean} [isMulticast] screens receive it directly, so the box cannot encrypt it
  * @property {(node: {id: string, name: string}, link?: string) => void} [added] runs once the box has added the node
+ * @property {() => PlannedEdit[]} [laterEdits] those that added() makes to the source in `picture`
  * @typedef {object} NodeType
  * @property {string} title
  * @property {(stored: Partial<BoxNode>) => NodeFields} [fields]
@@ -439,6 +440,7 @@ const NODE_TYPES = (() => {
         ...note("Connect the box's USB device port to the computer. The box acts as its keyboard and mouse."),
         offer: update,
       }),
+      laterEdits: () => availability.edits(picture.control.value),
       async added(node) {
         const source = model.sources.get(picture.control.value) ?? node;
         // A choice of all rooms lapses when the server first hears the port.

@@ -72,7 +72,7 @@ function openBoxDialog(title, parts, action, submit, className) {
       const answer = await submit((text) => setText(progress, text));
       setText(cancel, "Cancel");
       setText(progress, "");
-      if (answer.error && !dialog.open) {
+      if (answer.error && answer.error !== "cancelled" && !dialog.open) {
         say(
           `${title.replace(/\?$/, "")}: ${answer.error === "no-answer" ? "not confirmed" : "failed"}`,
           sentence(answer.text),

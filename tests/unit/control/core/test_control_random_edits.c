@@ -808,6 +808,7 @@ static json_t *read_losses(const json_t *impact, json_t *types)
     json_array_foreach (json_object_get(impact, "dependents"), i, item) {
         const char *type = yk_text_of(item, "type"), *name = yk_text_of(item, "name");
 
+        type = yk_text_is(type, "deleted-date") ? "date" : type;
         json_object_set(types, type, json_true());
         json_array_foreach (json_object_get(item, "settings"), j, setting) {
             json_object_set(named, text("%s %s", json_string_value(setting), name), json_true());

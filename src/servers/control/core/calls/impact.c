@@ -5,6 +5,7 @@
 
 #include "control/core/calls/rehearsal.h"
 #include "control/core/model/box_nodes.h"
+#include "control/core/model/offers.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/switching/replacing.h"
 
@@ -75,6 +76,21 @@ static void remove_from_box(struct yk_call *edit)
     }
 }
 
+/* Stands in for the box. A screen without a TV is as good as removed. */
+static void change_box(struct yk_call *edit)
+{
+    const char *picture = yk_text_of(edit->body, "picture");
+    const struct yk_device *source = yk_device_find(edit->control, picture);
+    bool removes_tv = yk_flag_of(edit->body, "no_tv") && yk_text_is(edit->item, edit->name);
+
+    if (edit->verb == YK_BOX_REMOVE || edit->verb == YK_BOX_RESET || removes_tv) {
+        remove_from_box(edit);
+    } else if (edit->verb == YK_BOX_ADD && source != nullptr &&
+               yk_offered_of(source) == YK_OFFERED_UNLESS_COMPUTER) {
+        yk_offered_set(yk_call_edit(edit, "settings", picture), YK_OFFERED_IN_ITS_ROOMS);
+    }
+}
+
 static void apply(struct yk_rehearsal *rehearsal, const struct yk_call *edit)
 {
     struct yk_control *after = &rehearsal->after;
@@ -125,7 +141,7 @@ static json_t *rehearse(struct yk_rehearsal *rehearsal, json_t *who, const json_
     yk_call_omit(edit, "password"); /* hashing it is an effect */
     handle(edit, yk_text_of(given, "method"), yk_text_of(given, "path"));
     if (refusal == NULL && edit->verb != 0) {
-        remove_from_box(edit);
+        change_box(edit);
     }
     if (refusal == NULL) {
         apply(rehearsal, edit);

@@ -110,6 +110,11 @@ static void compare_device(struct yk_rehearsal *rehearsal, const struct yk_devic
         add_device(rehearsal, "link", was);
     }
     compare_settings(rehearsal, was, heir);
+    if (was->role == YK_ROLE_PRODUCER && was->room != nullptr && heir->room == nullptr &&
+        yk_record(&rehearsal->after, "rooms", yk_rehearsal_key(rehearsal, "rooms", was->room)) ==
+            nullptr) {
+        add_device(rehearsal, "roomless-source", was);
+    }
     if (loses_computer(rehearsal, computers)) {
         const struct yk_device *desk = yk_desk_owner(control, was);
 

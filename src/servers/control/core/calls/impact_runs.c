@@ -2,6 +2,23 @@
  * so sees them. */
 #include "control/core/calls/rehearsal.h"
 #include "control/core/schedules/deferrals.h"
+#include "control/core/schedules/schedule.h"
+
+/* A date is stored only in the schedules that it changes. */
+static bool keeps_date(struct yk_rehearsal *rehearsal, const char *date)
+{
+    struct yk_rights rights = yk_rights_of(&rehearsal->after, rehearsal->rights->account);
+    const char *name = nullptr;
+    json_t *record = nullptr;
+
+    json_object_foreach (yk_records(&rehearsal->after, YK_SCHEDULES), name, record) {
+        if (json_object_get(json_object_get(record, YK_EXCEPTION_DATES), date) != nullptr &&
+            yk_schedule_is_visible(&rights, name)) {
+            return true;
+        }
+    }
+    return false;
+}
 
 static void compare_dates(struct yk_rehearsal *rehearsal, const json_t *before, const json_t *after)
 {
@@ -12,7 +29,9 @@ static void compare_dates(struct yk_rehearsal *rehearsal, const json_t *before, 
     json_object_foreach (json_object_get(before, YK_EXCEPTION_DATES), date, change) {
         if (json_object_get(json_object_get(after, YK_EXCEPTION_DATES), date) == NULL &&
             yk_date_parse(date) >= today && !yk_rehearsal_names(rehearsal, YK_EDITED_DATES, date)) {
-            json_object_set_new(yk_rehearsal_add_one(rehearsal, "date", yk_text_of(change, "name")),
+            const char *type = keeps_date(rehearsal, date) ? "date" : "deleted-date";
+
+            json_object_set_new(yk_rehearsal_add_one(rehearsal, type, yk_text_of(change, "name")),
                                 "date", json_string(date));
         }
     }
@@ -47,10 +66,11 @@ void yk_rehearsal_compare_runs(struct yk_rehearsal *rehearsal)
     json_t *record = NULL;
 
     json_object_foreach (yk_records(rehearsal->rights->control, YK_SCHEDULES), name, record) {
-        compare_dates(rehearsal, record,
-                      yk_record(&rehearsal->after, YK_SCHEDULES,
-                                yk_rehearsal_key(rehearsal, YK_SCHEDULES, name)));
-        if (loses_deferral(rehearsal, yk_integer_of(record, "serial"))) {
+        const json_t *after = yk_record(&rehearsal->after, YK_SCHEDULES,
+                                        yk_rehearsal_key(rehearsal, YK_SCHEDULES, name));
+
+        compare_dates(rehearsal, record, after);
+        if (after != nullptr && loses_deferral(rehearsal, yk_integer_of(record, "serial"))) {
             yk_rehearsal_add_one(rehearsal, "deferral", name);
         }
     }

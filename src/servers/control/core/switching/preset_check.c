@@ -95,6 +95,9 @@ struct yk_preset_check yk_lines_check(struct yk_rights rights, const json_t *lin
                                      : "it gives a screen two different sources or settings");
         return check;
     }
+    if (check.plan->lines == nullptr) { /* it names only boxes without a TV */
+        check.flaw = json_string("it has no screens");
+    }
     for (const struct yk_switch_line *line = check.plan->lines; line != NULL && check.flaw == NULL;
          line = line->next) {
         check.flaw = find_flaw(line);
