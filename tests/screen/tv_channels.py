@@ -77,5 +77,6 @@ def test_a_restart_resumes_the_channel_that_played_and_a_failed_source_can_be_tu
     node.start()
     status = node.wait_status("finds no free tuner", lambda status: "server-error" in status["self"]["faults"])
     case.equal(status["self"]["tuned"], {"channel": "4.1"}, "after the restart")
+    case.true("tuner is busy" in status["self"]["err"], f"the cause in {status['self']['err']!r}")
     tune(node, "5.1")
     node.wait_state("active")
