@@ -47,6 +47,7 @@ def test_the_child_ends_with_the_server(lab):
     control.process.signal(signal.SIGTERM)
     equal(control.process.wait(), 0, "the exit status")
     equal(status(child), {}, "the child after a stop")
+    true("has given no answer" not in control.process.log(), "a stop is no failure")
 
     _, child = freeze_check(control.start().process.pid, control.send)
     control.process.kill()

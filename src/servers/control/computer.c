@@ -45,7 +45,7 @@ static void read_answer(void *owner)
 
     if (computer->child > 0) {
         computer->computed = json_load_callback(read_some, computer, JSON_ALLOW_NUL, nullptr);
-        yk_computer_cancel(computer);
+        kill(computer->child, SIGKILL);
         /* The loop collects it, so its ID stays valid for yk_computer_cancel until then. */
         TEMP_FAILURE_RETRY(waitid(P_PID, (id_t)computer->child, &(siginfo_t){}, WEXITED | WNOWAIT));
     }
@@ -60,7 +60,7 @@ static void on_read(void *owner)
     if (computer->child > 0) {
         waitpid(computer->child, &status, 0);
     }
-    if (computed == nullptr) {
+    if (computed == nullptr && !computer->is_cancelled) {
         yk_log(YK_LOG_WARNING, "the process for a long request has given no answer: %s",
                computer->child < 0              ? strerror(computer->error)
                : yk_now() >= computer->deadline ? "time limit reached"
@@ -97,8 +97,9 @@ void yk_computer_begin(struct yk_computer *computer, uv_loop_t *loop, struct yk_
     yk_work_begin(&computer->work, loop, computer, read_answer, on_read);
 }
 
-void yk_computer_cancel(const struct yk_computer *computer)
+void yk_computer_cancel(struct yk_computer *computer)
 {
+    computer->is_cancelled = true;
     if (computer->child > 0) {
         kill(computer->child, SIGKILL);
     }

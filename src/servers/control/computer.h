@@ -13,6 +13,7 @@ struct yk_computer {
     pid_t child; /* not above 0: there is none */
     int error;   /* errno: why there is none */
     int from_child;
+    bool is_cancelled;
     yk_time deadline;
     struct yk_work work;
     json_t *computed;
@@ -21,5 +22,5 @@ struct yk_computer {
 /* Computes one answer. `done` is called in any case, and never from inside this function. */
 void yk_computer_begin(struct yk_computer *computer, uv_loop_t *loop, struct yk_control *core,
                        yk_time deadline);
-/* Kills the child, if there is one. `done` follows. */
-void yk_computer_cancel(const struct yk_computer *computer);
+/* For a stop. Kills the child, if there is one. `done` follows. */
+void yk_computer_cancel(struct yk_computer *computer);
