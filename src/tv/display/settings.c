@@ -79,9 +79,11 @@ static bool parse_host(struct yk_endpoint *at, const json_t *display, json_int_t
 {
     const char *host = NULL;
 
-    if (!yk_member_string(display, PLACE, "host", YK_JSON_PATH_MAX, &host, why) ||
-        !yk_member_integer(display, PLACE, "port", 1, UINT16_MAX, &port, why)) {
+    if (!yk_member_string(display, PLACE, "host", YK_JSON_PATH_MAX, &host, why)) {
         return false;
+    }
+    if (!yk_member_integer(display, PLACE, "port", 1, UINT16_MAX, &port, why)) {
+        return yk_blame(why, YK_REFUSED_INVALID, PLACE ".port");
     }
     if (host == NULL) {
         return yk_member_missing(PLACE, "host", "the display's IPv4 address, such as \"10.0.5.9\"",

@@ -24,6 +24,7 @@ static const struct place {
     {"--display-id", "power_id", "leave it empty"},
     {"--test-power", "power_test", "check the display"},
     {"display.host", "power_host", "use an IPv4 address, such as 10.0.5.9"},
+    {"display.port", "power_host", "use a port from 1 to 65535"},
     {"--power", "power", "check the CEC adapter, or the projector's address and password"},
     {"name", NULL, "choose another name"}, /* the column of an import */
     {NULL, NULL, "leave it out, or correct the device and scan again"},
