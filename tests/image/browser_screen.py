@@ -13,11 +13,7 @@ from tv import make_magenta
 
 def test_a_preset_switches_a_browser_screen(lab: Lab) -> None:
     site = FirstBox(lab, "gateway", IMAGE)
-    menu, data = site.add_source(type="files", name="Menu"), make_magenta(lab.dir / "menu.png").read_bytes()
-    file = site.api.call("POST", f"/sources/{menu}/uploads", {"name": "menu.png", "bytes": len(data), "stamp": "1"})[
-        "id"
-    ]
-    site.api.call("PUT", f"/sources/{menu}/uploads/{file}?offset=0", data, Content_Type="application/octet-stream")
+    site.upload(site.add_source(type="files", name="Menu"), "menu.png", make_magenta(lab.dir / "menu.png").read_bytes())
     with browse(lab, site.laptop) as admin, Tablet(site, lab.host("tablet")) as tablet:
         admin.devtools("Security.setIgnoreCertificateErrors", ignore=True)
         admin.open(f"https://{ADDRESS}:9755/#devices")

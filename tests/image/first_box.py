@@ -40,21 +40,29 @@ class FirstBox(Owner):
     """It has started a site, and is adopted."""
 
     def __init__(self, lab: Lab, name: str, disk: pathlib.Path) -> None:
-        self.lab, self.pc = lab, Pc(lab, name, 1, disk)
-        self.pc.allow_login(f"address = {ADDRESS}/24\ncode = {CODE}\n")
-        self.pc.start().wait_tv("code", lambda tv: tv.code() == CODE)
-        super().__init__(lab, types.SimpleNamespace(code=CODE, host=types.SimpleNamespace(address=ADDRESS, name="bar")))
+        self.lab = lab
+        super().__init__(lab, self.boot(Pc(lab, name, 1, disk), CODE))
         self.id = self.state()["boxes"]["adopted"][0]["id"]
         self.box = Updater(self.api, self.id)
+
+    def boot(self, pc: Pc, code: str) -> types.SimpleNamespace:
+        """Starts a new PC at the site's address. Returns it as the box that an owner sees."""
+        self.pc = pc
+        pc.allow_login(f"address = {ADDRESS}/24\ncode = {code}\n")
+        pc.start().wait_tv("code", lambda tv: tv.code() == code)
+        return types.SimpleNamespace(code=code, host=types.SimpleNamespace(address=ADDRESS, name="bar"))
 
     def sign_in(self, box: object, **body: str) -> None:
         self.api = Client(self.laptop, address=ADDRESS, tls=self.tls).sign_in(
             **body or {"name": "admin", "password": PASSWORD}
         )
 
-    def adopt(self, box: Any, **more: str) -> None:
-        """The test pattern would take the whole emulated processor."""
+    def stop_test_pattern(self) -> None:
+        """It would take the whole emulated processor."""
         self.ssh("cd /etc/systemd/system/multi-user.target.wants && systemctl disable --now yoke-agent@*-test.service")
+
+    def adopt(self, box: Any, **more: str) -> None:
+        self.stop_test_pattern()
         super().adopt(box, **more)
 
     def ssh(self, script: str) -> str:
@@ -66,6 +74,12 @@ class FirstBox(Owner):
             "announces the source", lambda: any(source["id"] == node for source in self.state()["sources"]), pause_s=3
         )
         return node
+
+    def upload(self, source: str, name: str, data: bytes) -> str:
+        path = f"/sources/{source}/uploads"
+        file = self.api.call("POST", path, {"name": name, "bytes": len(data), "stamp": "1"})["id"]
+        self.api.call("PUT", f"{path}/{file}?offset=0", data, Content_Type="application/octet-stream")
+        return file
 
     def place_most(self, data: bytes) -> None:
         """Through three emulated ends of TLS, the whole file would take 20 minutes. The upload resumes for its

@@ -42,15 +42,6 @@ class Site(FirstBox):
     def files(self, method: str, path: str = "", body: object = None) -> Json:
         return self.api.call(method, f"/sources/{self.menu}/files{path}", body)
 
-    def upload(self, name: str, data: bytes) -> str:
-        file = self.api.call("POST", f"/sources/{self.menu}/uploads", {"name": name, "bytes": len(data), "stamp": "1"})[
-            "id"
-        ]
-        self.api.call(
-            "PUT", f"/sources/{self.menu}/uploads/{file}?offset=0", data, Content_Type="application/octet-stream"
-        )
-        return file
-
     def data(self) -> Json:
         """What no update may change."""
 
@@ -117,7 +108,7 @@ def set_up(site: Site) -> None:
         ]
     )
     site.ssh(f"yoke change {site.menu} --frame-rate 2 || [ $? = 75 ]")  # leaves the emulated processor to the update
-    files = [site.upload(path.name, path.read_bytes()) for path in (image, video)]
+    files = [site.upload(site.menu, path.name, path.read_bytes()) for path in (image, video)]
     site.files("PUT", f"/{files[0]}", {"seconds": 45, "last_day": "2099-12-31"})
     site.files("PUT", "", {"revision": site.files("GET")["revision"], "order": files[::-1]})
     site.api.call("PUT", "/rooms/Bar", {"screens": [site.id]})

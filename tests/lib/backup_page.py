@@ -5,6 +5,7 @@ from typing import Any
 
 from backup_file import BackupFile
 from browser import ELEMENT, Browser
+from case import equal
 from lab import wait_for
 
 SUBMIT = ".form-dialog[open]:last-of-type form > .toolbar > :last-child"
@@ -37,6 +38,26 @@ def choose_file(person: Browser, selector: str, path: pathlib.Path) -> None:
     script = "return document.querySelector(arguments[0] + ':enabled')"
     chooser = person.wait(selector, lambda: person.run(script, selector))
     person.command("POST", f"/element/{chooser[ELEMENT]}/value", {"text": str(path)})
+
+
+def check_backup(person: Any, spare: Any, backup: pathlib.Path) -> None:
+    """Submits the file on the setup page of a new box."""
+    person.devtools("Security.setIgnoreCertificateErrors", ignore=True)
+    person.open(f"https://{spare.host.address}/")
+    person.click("#mode-continue")
+    equal(person.run("return setupPart('source').value"), "recovery-code", "the default")
+    person.click("#code")
+    person.keys("Tab", "A")  # downloaded backup
+    person.click("#code")
+    person.keys(spare.code, "Enter")
+    person.wait_text("#problem", "Choose the backup file")
+    choose_file(person, "#backup", backup)
+    person.click("#start")
+
+
+def choose_backup(person: Any, backup: pathlib.Path) -> None:
+    person.press("Restore from a backup")
+    choose_file(person, "#backup-file", backup)
 
 
 def playlist(client: Any, source: str) -> list[dict]:

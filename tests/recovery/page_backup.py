@@ -11,7 +11,7 @@ import documents
 import file_source
 import viewer
 from backup_dialogs import bad_files, look
-from backup_page import SUBMIT, choose_file, playlist, saved_backup, start_download, uploads_in
+from backup_page import SUBMIT, check_backup, choose_backup, playlist, saved_backup, start_download, uploads_in
 from box_host import BoxHost
 from browser import ELEMENT, BrowserError
 from case import Skip, equal, true
@@ -20,7 +20,6 @@ from continuing import PASSWORD, Owner, destroy, new_box
 from control import Control
 from lab import BUILD, DEADLINE_S, wait_for
 from networks import keep
-from page_continue_site import check_backup
 from remote_access import make_browser, start_proxy
 from replacement import driver, heir
 from uploads import FileSource
@@ -60,11 +59,6 @@ def continue_site(person, spare, backup, secret):
     person.click("#adopt-code")
     person.keys(spare.code, "Enter")
     person.wait_text(".lost-uploads", "A downloaded backup has them")
-
-
-def choose_backup(person, backup):
-    person.press("Restore from a backup")
-    choose_file(person, "#backup-file", backup)
 
 
 def loop_of(box, source):

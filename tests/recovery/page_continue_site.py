@@ -1,6 +1,6 @@
 """An owner continues a site from the setup page of a new box."""
 
-from browser import ELEMENT
+from backup_page import check_backup
 from case import equal, true
 from continuing import PASSWORD, Owner, destroy, new_box
 from lab import DEADLINE_S, wait_for
@@ -31,21 +31,6 @@ def press_adopt_while_checking(person, office, known_as):
 
 def end_checking(person):
     person.run("isChecking = false; connect()")
-
-
-def check_backup(person, spare, backup):
-    person.devtools("Security.setIgnoreCertificateErrors", ignore=True)
-    person.open(f"https://{spare.host.address}/")
-    person.click("#mode-continue")
-    equal(person.run("return setupPart('source').value"), "recovery-code", "the default")
-    person.click("#code")
-    person.keys("Tab", "A")  # downloaded backup
-    person.click("#code")
-    person.keys(spare.code, "Enter")
-    person.wait_text("#problem", "Choose the backup file")
-    chooser = person.command("POST", "/element", {"using": "css selector", "value": "#backup"})
-    person.command("POST", f"/element/{chooser[ELEMENT]}/value", {"text": str(backup)})
-    person.click("#start")
 
 
 def test_the_page_leads_from_an_old_backup_to_the_newer_copy(lab):
