@@ -51,9 +51,12 @@ class Picture:
         ).stdout
         case.equal(len(self.pixels), WIDTH * HEIGHT * 3, "bytes of the decoded preview")
 
-    def expect(self, x, y, colour, what, tolerance=8):
+    def colour(self, x, y):
         at = 3 * (y * WIDTH + x)
-        found = tuple(self.pixels[at : at + 3])
+        return tuple(self.pixels[at : at + 3])
+
+    def expect(self, x, y, colour, what, tolerance=8):
+        found = self.colour(x, y)
         case.true(
             all(abs(a - b) <= tolerance for a, b in zip(found, colour, strict=True)),
             f"{what}: {found} at {x},{y}, wanted {colour}",

@@ -31,8 +31,9 @@ def test_a_picture_is_taken_only_while_somebody_asks(lab):
         return response.status == 200 and get.last
 
     idle = open_files()
-    picture = wait_for("a preview", get, explain=lambda: json.loads(get.last)["text"])
-    Picture(picture).expect(10, 100, (255, 0, 0), "the first bar", tolerance=40)
+    picture = Picture(wait_for("a preview", get, explain=lambda: json.loads(get.last)["text"]))
+    y = min(40, 140, key=lambda y: sum(picture.colour(10, y)[1:]))  # the pattern's moving line may cross one of them
+    picture.expect(10, y, (255, 0, 0), "the first bar", tolerance=40)
     case.true(open_files() > idle, "control is connected")
     wait_for("that control disconnects", lambda: open_files() == idle, 30 + DEADLINE_S)
     wait_for(
