@@ -134,6 +134,15 @@ def test_the_list_keeps_still_and_a_panel_explains_a_fault(lab):
         admin.wait("no Devices tab", lambda: admin.text("#tab-devices") is None)
 
 
+def test_a_usb_port_s_outage_is_not_called_a_missing_picture(lab):
+    venue = Venue(lab, {"Bar": ["TV 1"]}, ["News"], real=False)
+    venue.control.wait_heard(venue.add("port", "consumer", "Port", "usb", real=False))
+    venue.crowd.stop("port")
+    with venue.page("admin", "admin") as admin:
+        open_device(admin, "port")
+        check_outage(admin, "Not working", "USB port offline")
+
+
 def check_fields(venue, admin):
     open_device(admin, "keys")
     choose_setting(admin, "Linked to", "News")

@@ -10,12 +10,13 @@ const deviceOutages = (() => {
   const status = make("p", "quiet");
   const root = nest(make("section"), make("h3", "", "Recent outages"), list, status);
 
-  /** @type {{key: string, ids: string[], rows: Map<number, OutageRow>, empty: string} | null} `empty` is shown without rows */
+  /** @type {{key: string, isUsb: boolean, ids: string[], rows: Map<number, OutageRow>, empty: string} | null} `empty` is shown without rows */
   let loaded = null;
 
   /** @param {DeviceEntry} entry */
-  async function load({ key, table, device, wall }) {
-    const mine = { key, ids: wall ? wallIds(wall) : [device.id], rows: new Map(), empty: "Loading." };
+  async function load({ key, table, group, device, wall }) {
+    const ids = wall ? wallIds(wall) : [device.id];
+    const mine = { key, isUsb: group === "usb", ids, rows: new Map(), empty: "Loading." };
     const query = new URLSearchParams({
       [table === "sources" ? "source" : "screen"]: wall ? "wall:" + wall.id : device.id,
       problems: "true",
@@ -80,14 +81,8 @@ const deviceOutages = (() => {
       return sentence(detail).slice(0, -1);
     }
     const [{ id, name, role, label, offline }] = blamed;
-    const subject =
-      blamed.length > 1
-        ? count(blamed.length, role)
-        : id === key
-          ? role === "screen"
-            ? "Screen"
-            : "Source"
-          : nameText(name);
+    const kind = role !== "screen" ? "Source" : loaded.isUsb ? "USB port" : "Screen";
+    const subject = blamed.length > 1 ? count(blamed.length, role) : id === key ? kind : nameText(name);
     return id === key && !offline ? label : subjectFaultText(subject, blamed[0]);
   }
 
@@ -101,8 +96,8 @@ const deviceOutages = (() => {
     const hadPicture =
       degraded || (affected.length > 0 && affected.every(({ fallback, uncontrolled }) => fallback || uncontrolled));
     setParts(icon, hadPicture ? "amber" : "red", () => [
-      glyph(hadPicture ? "warning" : "nopicture"),
-      make("span", "unseen", hadPicture ? "Degraded" : "No picture"),
+      glyph(hadPicture || loaded.isUsb ? "warning" : "nopicture"),
+      make("span", "unseen", hadPicture ? "Degraded" : loaded.isUsb ? "Not working" : "No picture"),
     ]);
     setAttribute(icon, "class", hadPicture ? "amber" : "red");
     setText(start, startText(began));
