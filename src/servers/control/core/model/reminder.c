@@ -55,7 +55,8 @@ static const struct reason {
                         .stays = true},
     [YK_DUE_NO_COPY] = {"no-copy",
                         "no other box keeps a copy of this site, so it would be lost with the "
-                        "server's disk; download a backup"},
+                        "server's disk; download a backup",
+                        .remedy = BACKUP},
     [YK_DUE_NOTHING] = {},
 };
 
