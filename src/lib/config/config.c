@@ -29,8 +29,22 @@ static const char *const node_members[] = {"id", "name", "role", "kind"};
 static const char *const limits_members[] = {"tracked"};
 static const char *const telemetry_members[] = {"listen", "names"};
 
-/* Reads a member whose value must be one of a few fixed strings. `parse_word` returns an enum,
- * which is an unsigned int for the compiler. */
+static unsigned parse_role(struct yk_slice text)
+{
+    return yk_role_from_string(text);
+}
+
+static unsigned parse_kind(struct yk_slice text)
+{
+    return yk_kind_from_string(text);
+}
+
+static unsigned parse_log_level(struct yk_slice text)
+{
+    return yk_log_level_from_string(text);
+}
+
+/* Reads a member whose value must be one of a few fixed strings. `parse_word` returns 0 for others. */
 static bool word_member(const json_t *object, const char *json_path, const char *name,
                         const char *choices, unsigned (*parse_word)(struct yk_slice),
                         unsigned *value, struct yk_refusal *why)
@@ -105,10 +119,9 @@ static bool set_node(struct yk_config *config, const json_t *root, struct yk_ref
     }
     if (!yk_members_check(node, "node", node_members, COUNT(node_members), why) ||
         !set_id(config, node, why) || !set_name(config, node, why) ||
-        !word_member(node, "node", "role", "\"producer\" or \"consumer\"", yk_role_from_string,
-                     &role, why) ||
-        !word_member(node, "node", "kind", "\"hdmi\" or \"usb\"", yk_kind_from_string, &kind,
-                     why)) {
+        !word_member(node, "node", "role", "\"producer\" or \"consumer\"", parse_role, &role,
+                     why) ||
+        !word_member(node, "node", "kind", "\"hdmi\" or \"usb\"", parse_kind, &kind, why)) {
         return false;
     }
     if (role == YK_ROLE_NONE) {
@@ -170,8 +183,7 @@ static bool set_limits(struct yk_config *config, const json_t *root, struct yk_r
                             why))) {
         return false;
     }
-    if (!word_member(root, "", "log_level", YK_LOG_LEVEL_NAMES, yk_log_level_from_string, &level,
-                     why)) {
+    if (!word_member(root, "", "log_level", YK_LOG_LEVEL_NAMES, parse_log_level, &level, why)) {
         return false;
     }
     config->tracked = (uint32_t)tracked;
