@@ -404,7 +404,9 @@ bool yk_ann_read(struct yk_decoder *decoder, size_t object, struct yk_ann *ann)
     }
     read_alias(decoder, members[ANN_ALIAS], ann);
     ann->has_answers = is(decoder, members[ANN_ANSWERS], YK_JSON_STRING);
-    ann->answers = word(decoder, members[ANN_ANSWERS]);
+    if (ann->has_answers) {
+        ann->answers = read_text(decoder, members[ANN_ANSWERS]);
+    }
     read_traits(decoder, members, &ann->traits);
     read_settings(decoder, members, ann);
     return read_err(decoder, members[ANN_ERR], ann) && read_role_part(decoder, members, ann);

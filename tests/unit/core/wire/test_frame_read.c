@@ -403,6 +403,17 @@ START_TEST(all_strings_of_a_frame_with_escapes_fit)
 }
 END_TEST
 
+START_TEST(answers_are_read_without_their_escapes)
+{
+    char text[400];
+
+    snprintf(text, sizeof text, "{\"answers\":\"a\\n\",%s",
+             1 + CONSUMER("\"\"", "null", UNPAIRED, "null"));
+    ck_assert(decode("ann", text));
+    ck_assert(is(frame.as.ann.answers, "a\n"));
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -428,6 +439,7 @@ int main(void)
         an_ack_has_a_reason_of_the_list,
         an_unknown_slug_is_delivered_and_a_malformed_one_is_not,
         all_strings_of_a_frame_with_escapes_fit,
+        answers_are_read_without_their_escapes,
         NULL,
     };
 
