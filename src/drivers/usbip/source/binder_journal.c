@@ -1,6 +1,5 @@
 #include "drivers/usbip/source/binder_journal.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "drivers/usbip/journal_file.h"
@@ -77,7 +76,7 @@ static bool decode(void *into, const json_t *root)
     for (size_t i = 0; i < 2; i++) {
         const char *key = json_string_value(json_array_get(json_object_get(root, "keys"), i));
 
-        snprintf(binder->keys[i], sizeof binder->keys[i], "%s", key != nullptr ? key : "");
+        yk_usbip_journal_copy_text(binder->keys[i], sizeof binder->keys[i], key);
     }
     return decode_items(binder, json_object_get(root, "held"));
 }

@@ -759,6 +759,17 @@ START_TEST(whatever_happens_nothing_of_ours_is_left_and_nothing_of_others_is_tou
 }
 END_TEST
 
+START_TEST(an_overlong_key_in_a_journal_is_cut_between_characters)
+{
+    static const char text[] =
+        "{\"v\":1,\"node\":\"devices\",\"boot\":\"" BOOT "\",\"held\":[],\"keys\":[\"1234567é\"]}";
+
+    ck_assert(yk_usbip_binder_decode(&binder, yk_slice_of(text), "/j", NODE, BOOT,
+                                     &(struct yk_refusal){}));
+    ck_assert_str_eq(binder.keys[0], "1234567");
+}
+END_TEST
+
 START_TEST(a_journal_of_another_node_or_of_nothing_is_refused_and_says_so)
 {
     static const char *const texts[] = {
@@ -822,6 +833,7 @@ int main(void)
         an_import_of_what_another_bound_is_never_cut,
         killed_after_any_step_the_next_life_binds_and_gives_back,
         whatever_happens_nothing_of_ours_is_left_and_nothing_of_others_is_touched,
+        an_overlong_key_in_a_journal_is_cut_between_characters,
         a_journal_of_another_node_or_of_nothing_is_refused_and_says_so,
         NULL,
     };

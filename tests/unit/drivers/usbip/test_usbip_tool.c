@@ -275,6 +275,27 @@ START_TEST(a_journal_cut_anywhere_proves_nothing)
 }
 END_TEST
 
+/* Each is one byte too long, and ends with a character of two bytes. */
+START_TEST(a_journal_with_overlong_texts_can_be_saved_again)
+{
+    static struct yk_usbip_journal journal;
+    const struct yk_usbip_entry *entry = &journal.entries[0];
+    char text[1000];
+
+    snprintf(text, sizeof text,
+             "{\"v\":1,\"node\":\"usb-1\",\"boot\":\"" BOOT_ID "\",\"before\":[],\"entries\":[{"
+             "\"stage\":\"held\",\"host\":\"10.77.0.1\",\"tcp\":\"03240\",\"busid\":\"1-1\","
+             "\"port\":0,\"inode\":7,\"mtime\":1,\"devid\":2,\"devnum\":2,\"key\":\"1234567é\","
+             "\"interface\":\"%0*dé\"}],\"loss\":\"%0*dé\"}",
+             (int)sizeof entry->origin.interface - 2, 0, (int)sizeof journal.loss - 2, 0);
+    ck_assert(yk_usbip_journal_decode(&journal, yk_slice_of(text), "journal", "usb-1", BOOT_ID,
+                                      &(struct yk_refusal){}));
+    ck_assert_str_eq(entry->terms.key, "1234567");
+    save(files_path("journal"), yk_usbip_journal_encode(&journal, "usb-1", BOOT_ID));
+    ck_assert_str_eq(cause, "");
+}
+END_TEST
+
 START_TEST(a_journal_of_another_boot_is_empty)
 {
     static struct yk_usbip_journal journal, again;
@@ -352,6 +373,7 @@ int main(void)
         a_tool_whose_agent_is_killed_goes_on_and_keeps_the_lock,
         a_journal_is_read_as_it_was_saved,
         a_journal_cut_anywhere_proves_nothing,
+        a_journal_with_overlong_texts_can_be_saved_again,
         a_journal_of_another_boot_is_empty,
         a_journal_that_others_may_write_is_refused,
         root_has_its_journal_only_where_the_configurations_owner_may,
