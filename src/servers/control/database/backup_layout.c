@@ -7,6 +7,7 @@
 
 #include "base/name.h"
 #include "control/core/model/values.h"
+#include "core/wire/json.h"
 
 static const char zeros[YK_TAR_END];
 
@@ -42,9 +43,11 @@ static void add_member(const struct layout *layout, const char *path, json_t *da
 }
 
 /* Writes one visible component of a path, without the characters that Windows forbids. */
-static void make_safe(char out[NAME_MAX + 1], const char *name)
+static void make_safe(char *out, size_t capacity, const char *name)
 {
-    snprintf(out, NAME_MAX + 1, "%s", name != nullptr && name[0] != '\0' ? name : "_");
+    const char *text = name != nullptr && name[0] != '\0' ? name : "_";
+
+    snprintf(out, capacity, "%.*s", (int)yk_utf8_cut(yk_slice_of(text), capacity - 1), text);
     for (char *at = out; *at != '\0'; at++) {
         if ((unsigned char)*at < ' ' || strchr("\\/:*?\"<>|", *at) != nullptr ||
             (at == out && *at == '.')) {
@@ -56,10 +59,11 @@ static void make_safe(char out[NAME_MAX + 1], const char *name)
 /* A file whose path looks like one that is `taken` goes into a numbered folder. */
 static void choose_path(json_t *file, json_t *taken)
 {
-    char source[NAME_MAX + 1], name[NAME_MAX + 1], path[3 * NAME_MAX];
+    constexpr size_t NUMBER_MAX = sizeof " (4294967295)" - 1;
+    char source[NAME_MAX - NUMBER_MAX + 1], name[NAME_MAX + 1], path[3 * NAME_MAX];
 
-    make_safe(source, yk_text_of(file, "source"));
-    make_safe(name, yk_text_of(file, "name"));
+    make_safe(source, sizeof source, yk_text_of(file, "source"));
+    make_safe(name, sizeof name, yk_text_of(file, "name"));
     snprintf(path, sizeof path, "uploads/%s/%s", source, name);
 
     char *key = yk_name_fold(path);
