@@ -164,6 +164,9 @@ static void check_message(struct yk_slice message)
         FUZZ_CHECK(yk_screen_facts_read(&facts_again, (struct yk_slice){out, size}),
                    "facts always fit");
         size = strlen(facts_again.trouble); /* it may have been shortened */
+        if (facts.trouble[size] != '\0') {
+            memset(facts.notice, 0, sizeof facts.notice);
+        }
         memset(facts.trouble + size, 0, sizeof facts.trouble - size);
         FUZZ_CHECK(memcmp(&facts, &facts_again, sizeof facts) == 0,
                    "facts that were written are read as the same");

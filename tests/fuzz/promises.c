@@ -140,7 +140,8 @@ static bool anns_equal(const struct yk_ann *a, const struct yk_ann *b)
            yk_faults_equal(a->faults, b->faults) && a->has_evidence == b->has_evidence &&
            yk_slice_equal(a->evidence, b->evidence) && yk_traits_equal(&a->traits, &b->traits) &&
            a->listed == b->listed && a->is_partial == b->is_partial &&
-           yk_slice_equal(a->alias, b->alias) &&
+           yk_slice_equal(a->alias, b->alias) && a->has_answers == b->has_answers &&
+           yk_slice_equal(a->answers, b->answers) &&
            (yk_settings_newer(&a->settings, &b->settings) |
             yk_settings_newer(&b->settings, &a->settings)) == 0;
 }
