@@ -170,6 +170,36 @@ START_TEST(a_burst_in_a_large_frame_is_restored)
 }
 END_TEST
 
+/* The same keyframe each time, and then frames of one packet, five per second. */
+static void play_still(unsigned repeats)
+{
+    content_seed = 1;
+    for (unsigned i = 0; i <= repeats; i++) {
+        mux.now += 200 * YK_MS;
+        send_video(i == 0 ? FRAME_SIZE : 20, i == 0);
+        read_output();
+    }
+}
+
+/* With one of these counts, the counters repeat too, and so do whole datagrams. */
+START_TEST(a_datagram_that_equals_one_of_the_last_keyframe_is_restored)
+{
+    lost_count = 1;
+    for (unsigned repeats = 5; repeats < 5 + 16; repeats++) {
+        for (first_lost = 1; first_lost <= 13; first_lost++) {
+            start();
+            play_still(repeats);
+            media_count = 0;
+            choose_fate = lose_run;
+            play_still(repeats);
+            ck_assert_uint_eq(mux_facts()->lost, 0);
+            ck_assert_uint_gt(mux_facts()->repaired, 0);
+            ck_assert(!wants_key_frame());
+        }
+    }
+}
+END_TEST
+
 static enum fate lose_one_percent(bool is_repair)
 {
     (void)is_repair;
@@ -363,6 +393,7 @@ int main(void)
 {
     const TTest *const tests[] = {any_single_datagram_is_restored,
                                   a_burst_in_a_large_frame_is_restored,
+                                  a_datagram_that_equals_one_of_the_last_keyframe_is_restored,
                                   one_percent_loss_rarely_damages_the_picture,
                                   repair_data_stays_within_its_share,
                                   reordered_and_duplicated_datagrams_are_no_loss,

@@ -27,11 +27,14 @@ static struct yk_kept_datagram *kept_at(struct yk_repair *repair, size_t age)
     return &repair->kept[(repair->count - 1 - age) % YK_REPAIR_SLOTS];
 }
 
-/* Returns the age, or YK_REPAIR_SLOTS. */
+/* Returns the age, or YK_REPAIR_SLOTS. Each keyframe of a still picture can have the same
+ * datagrams, so old ones do not count. */
 static size_t find(struct yk_repair *repair, uint32_t checksum)
 {
     for (size_t age = 0; age < kept_count(repair); age++) {
-        if (kept_at(repair, age)->checksum == checksum) {
+        const struct yk_kept_datagram *kept = kept_at(repair, age);
+
+        if (kept->checksum == checksum && kept->at + YK_REPAIR_MEMORY >= repair->last_block_at) {
             return age;
         }
     }
@@ -151,9 +154,13 @@ static void finish_block(struct yk_repair *repair, const struct survey *survey, 
     bool is_restored[YK_BLOCK_MEDIA_MAX] = {false};
     uint8_t bytes[YK_MEDIA_SIZE];
     struct yk_kept_datagram *held;
+    bool has_arrived = survey->missing < repair->block.media_count;
 
+    if (has_arrived) {
+        repair->last_block_at = kept_at(repair, survey->oldest)->at;
+    }
     /* What is older waits for repair data that was lost. */
-    release_from(repair, survey->missing < repair->block.media_count ? survey->oldest + 1 : 0);
+    release_from(repair, has_arrived ? survey->oldest + 1 : 0);
     for (size_t i = 0; i < repair->block.media_count; i++) {
         if (survey->found[i] != NULL) {
             release(repair, survey->found[i]);

@@ -6,7 +6,8 @@
 #include "media/erasure.h"
 #include "screen/ts/reorder.h"
 
-#define YK_REPAIR_SLOTS 128 /* datagrams that are remembered */
+#define YK_REPAIR_SLOTS 128            /* datagrams that are remembered */
+#define YK_REPAIR_MEMORY (250 * YK_MS) /* and for how long before the last block */
 #define YK_REPAIR_WAIT (YK_BLOCK_TIME + 40 * YK_MS)
 #define YK_REPAIR_TIMEOUT (2 * YK_SECOND) /* without repair data, until none is expected */
 
@@ -24,7 +25,8 @@ struct yk_repair {
     uint64_t repaired; /* transport stream packets; the caller clears this */
     bool has_failed;   /* a block could not be repaired; likewise */
 
-    uint64_t count; /* of all kept datagrams; `kept` has the newest */
+    yk_time last_block_at; /* the first arrival of the last finished block */
+    uint64_t count;        /* of all kept datagrams; `kept` has the newest */
     size_t held_count;
     struct yk_block block; /* of the last repair datagram */
     bool is_block_open;    /* it misses datagrams, and more repair data may come */
