@@ -85,7 +85,9 @@ def test_another_prefix_works_after_the_commands_that_make_install_prints(lab):
             "--mount",
             "sh",
             "-c",
-            'mount --bind "$0/opt" /opt && make install PREFIX=/opt/yoke SAN= BUILD="$1" >"$2"',
+            # An overlay, because the compiler may be in /opt.
+            'mkdir "$1/work" && mount -t overlay -o "lowerdir=/opt,upperdir=$0/opt,workdir=$1/work" opt /opt && '
+            'make install PREFIX=/opt/yoke SAN= BUILD="$1" >"$2"',
             debian,
             build,
             log,
