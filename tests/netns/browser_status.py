@@ -72,6 +72,7 @@ def test_a_late_gateway_gets_the_link_first_and_a_reload_renews_it(lab):
     gateway = FakeGateway(screen.host)
     wait_faults(screen, "browser-closed")
     driver = screen.config["driver"]
+    screen.process.wait_until("an order", lambda: gateway.orders)
     equal(gateway.orders[0], {"order": "link", "node": "patio", "hash": driver["link_sha256"]}, "the first order")
     screen.set_code("0" * 16)
     screen.process.signal(signal.SIGHUP)
