@@ -376,3 +376,12 @@ size_t yk_utf8_cut(struct yk_slice text, size_t most)
     }
     return most;
 }
+
+void yk_utf8_copy(char *out, size_t capacity, const char *text)
+{
+    struct yk_slice whole = yk_slice_of(text != NULL ? text : "");
+    size_t size = yk_utf8_cut(whole, capacity - 1);
+
+    memcpy(out, whole.data, size);
+    out[size] = '\0';
+}

@@ -144,8 +144,7 @@ bool yk_switcher_read_line(struct yk_switcher *switcher, const char *line)
 
     if (name_size == 0 || size == 0 || size > YK_SWITCHER_NAME_MAX ||
         input[size + strspn(input + size, " ")] != '\0') {
-        snprintf(switcher->message, sizeof switcher->message, "%.*s",
-                 (int)yk_utf8_cut(yk_slice_of(line), sizeof switcher->message - 1), line);
+        yk_utf8_copy(switcher->message, sizeof switcher->message, line);
         return false;
     }
     switcher->has_routes = true;
@@ -282,7 +281,7 @@ report(enum yk_report status, yk_faults faults, const char *format, ...)
     va_start(arguments, format);
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    memcpy(result.detail, text, yk_utf8_cut(yk_slice_of(text), sizeof result.detail - 1));
+    yk_utf8_copy(result.detail, sizeof result.detail, text);
     return result;
 }
 

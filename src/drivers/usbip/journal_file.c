@@ -1,14 +1,12 @@
 #include "drivers/usbip/journal_file.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/document.h"
 #include "base/file.h"
 #include "base/owner.h"
-#include "core/wire/json.h"
 
 static bool refuse_corrupt(const struct yk_usbip_journal_form *form, const char *path,
                            struct yk_refusal *why)
@@ -81,11 +79,4 @@ bool yk_usbip_journal_file_load(const struct yk_usbip_journal_form *form, void *
     }
     free(text);
     return ok;
-}
-
-void yk_usbip_journal_copy_text(char *out, size_t capacity, const char *text)
-{
-    const char *whole = text != nullptr ? text : "";
-
-    snprintf(out, capacity, "%.*s", (int)yk_utf8_cut(yk_slice_of(whole), capacity - 1), whole);
 }

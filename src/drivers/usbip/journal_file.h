@@ -27,6 +27,3 @@ bool yk_usbip_journal_file_decode(const struct yk_usbip_journal_form *form, void
 bool yk_usbip_journal_file_load(const struct yk_usbip_journal_form *form, void *journal,
                                 const char *path, const char *node_id, const char *boot_id,
                                 struct yk_refusal *why);
-
-/* Copies a decoded string, or "" for NULL. It is cut between characters, so it can be saved again. */
-void yk_usbip_journal_copy_text(char *out, size_t capacity, const char *text);

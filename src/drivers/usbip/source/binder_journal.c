@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "core/wire/json.h"
 #include "drivers/usbip/journal_file.h"
 
 char *yk_usbip_binder_encode(const struct yk_usbip_binder *binder, const char *node_id,
@@ -76,7 +77,7 @@ static bool decode(void *into, const json_t *root)
     for (size_t i = 0; i < 2; i++) {
         const char *key = json_string_value(json_array_get(json_object_get(root, "keys"), i));
 
-        yk_usbip_journal_copy_text(binder->keys[i], sizeof binder->keys[i], key);
+        yk_utf8_copy(binder->keys[i], sizeof binder->keys[i], key);
     }
     return decode_items(binder, json_object_get(root, "held"));
 }

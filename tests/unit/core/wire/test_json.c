@@ -461,6 +461,24 @@ START_TEST(utf8_is_counted_and_cut_between_characters)
 }
 END_TEST
 
+START_TEST(a_copy_ends_between_characters)
+{
+    static const char text[] = "a\xc3\xa9\xe2\x82\xac";
+    static const size_t sizes[] = {0, 1, 1, 3, 3, 3, 6, 6};
+    char out[sizeof sizes / sizeof sizes[0] + 1];
+
+    for (size_t capacity = 1; capacity < sizeof out; capacity++) {
+        memset(out, '#', sizeof out);
+        yk_utf8_copy(out, capacity, text);
+        ck_assert_uint_eq(strnlen(out, sizeof out), sizes[capacity - 1]);
+        ck_assert_mem_eq(out, text, sizes[capacity - 1]);
+        ck_assert_int_eq(out[capacity], '#');
+    }
+    yk_utf8_copy(out, sizeof out, NULL);
+    ck_assert_str_eq(out, "");
+}
+END_TEST
+
 START_TEST(an_object_is_indexed_in_front_of_anything)
 {
     struct yk_slice text = yk_slice_of("{\"a\":[1]},\"b\":2}");
@@ -501,6 +519,7 @@ int main(void)
         the_writer_writes_what_the_fast_pass_takes,
         the_size_of_a_string_is_known_before,
         utf8_is_counted_and_cut_between_characters,
+        a_copy_ends_between_characters,
         an_object_is_indexed_in_front_of_anything,
         NULL,
     };
