@@ -5,18 +5,20 @@ const deviceOutages = (() => {
 
   const SHOWN_MAX = 5;
   const REQUESTS_MAX = 4; // the server ends each search of a long log early
+  const SCREEN_WORDS = { consumer: "Screen", down: "No picture", glyph: "nopicture" };
+  const USB_WORDS = { consumer: "USB port", down: "Not working", glyph: "warning" };
 
   const list = make("ul", "outages");
   const status = make("p", "quiet");
   const root = nest(make("section"), make("h3", "", "Recent outages"), list, status);
 
-  /** @type {{key: string, isUsb: boolean, ids: string[], rows: Map<number, OutageRow>, empty: string} | null} `empty` is shown without rows */
+  /** @type {{key: string, words: typeof SCREEN_WORDS, ids: string[], rows: Map<number, OutageRow>, empty: string} | null} `empty` is shown without rows */
   let loaded = null;
 
   /** @param {DeviceEntry} entry */
   async function load({ key, table, group, device, wall }) {
     const ids = wall ? wallIds(wall) : [device.id];
-    const mine = { key, isUsb: group === "usb", ids, rows: new Map(), empty: "Loading." };
+    const mine = { key, words: group === "usb" ? USB_WORDS : SCREEN_WORDS, ids, rows: new Map(), empty: "Loading." };
     const query = new URLSearchParams({
       [table === "sources" ? "source" : "screen"]: wall ? "wall:" + wall.id : device.id,
       problems: "true",
@@ -81,7 +83,7 @@ const deviceOutages = (() => {
       return sentence(detail).slice(0, -1);
     }
     const [{ id, name, role, label, offline }] = blamed;
-    const kind = role !== "screen" ? "Source" : loaded.isUsb ? "USB port" : "Screen";
+    const kind = role === "screen" ? loaded.words.consumer : "Source";
     const subject = blamed.length > 1 ? count(blamed.length, role) : id === key ? kind : nameText(name);
     return id === key && !offline ? label : subjectFaultText(subject, blamed[0]);
   }
@@ -96,8 +98,8 @@ const deviceOutages = (() => {
     const hadPicture =
       degraded || (affected.length > 0 && affected.every(({ fallback, uncontrolled }) => fallback || uncontrolled));
     setParts(icon, hadPicture ? "amber" : "red", () => [
-      glyph(hadPicture || loaded.isUsb ? "warning" : "nopicture"),
-      make("span", "unseen", hadPicture ? "Degraded" : loaded.isUsb ? "Not working" : "No picture"),
+      glyph(hadPicture ? "warning" : loaded.words.glyph),
+      make("span", "unseen", hadPicture ? "Degraded" : loaded.words.down),
     ]);
     setAttribute(icon, "class", hadPicture ? "amber" : "red");
     setText(start, startText(began));
