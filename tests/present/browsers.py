@@ -74,7 +74,8 @@ def check_both_screens(lab, **options):
     with presenting(meeting, "tv", **options) as anna, viewer.Chromium(lab, lab.host("tablet")) as tablet:
         anna.show(laptop.BARS)
         wait_bars(lambda x, y: pixel(tv, x, y))
-        meeting.add_browser_screen(tablet, fallback="menu")
+        meeting.add_browser_screen(tablet, shows="menu")
+        meeting.control.switch(["tablet"], "laptop")
         wait_bars(lambda x, y: tablet.screenshot().rgb(x, y))
         for name in ("laptop", "tv", "tablet"):
             meeting.wait_healthy(name)
