@@ -107,6 +107,17 @@ START_TEST(one_request_takes_back_whatever_was_switched_to_it)
 }
 END_TEST
 
+START_TEST(a_screen_that_had_no_source_has_none_again)
+{
+    open_talk();
+    call("marc POST /switch {'screens':['tv-10'],'source':null}");
+    call(SWITCH("marc", "tv-10", "pc"));
+    ALL_SHOW("pc sat pc");
+    stop();
+    ALL_SHOW("sat sat ");
+}
+END_TEST
+
 START_TEST(screens_that_were_there_or_have_left_stay)
 {
     open_room();
@@ -323,7 +334,8 @@ END_TEST
 int main(void)
 {
     const TTest *const tests[] = {one_request_takes_back_whatever_was_switched_to_it,
-                                  screens_that_were_there_or_have_left_stay,
+                                  a_screen_that_had_no_source_has_none_again,
+        screens_that_were_there_or_have_left_stay,
                                   a_preset_puts_screens_there_for_good,
                                   screens_wait_while_it_can_be_resumed,
                                   a_stop_after_the_outage_ends_the_wait,
