@@ -670,7 +670,7 @@ END_TEST
 
 /* For every size of the media: the release goes first, no token costs another trait, and a list
  * that lacks a token says so. */
-static void fill_frames(unsigned asked)
+static void fill_frames(unsigned asked, const char *evidence)
 {
     const struct yk_traits traits = {.release = "1.2.3", .device = "10.0.0.9"};
     unsigned with_release = 0, cut = 0, silent = 0;
@@ -685,14 +685,16 @@ static void fill_frames(unsigned asked)
             break;
         }
         rig_start(&rig);
-        rig_report(&rig, YK_REPORT_ACTIVE, "streaming");
+        rig_report(&rig, YK_REPORT_ACTIVE, evidence);
         rig_traits(&rig, &traits, YK_NO_FAULTS);
         rig_pass(&rig, 250 * YK_MS);
 
         const struct yk_ann before = rig.last;
 
         with_release += before.traits.release[0] != '\0';
-        ck_assert(before.traits.release[0] == '\0' || (before.has_evidence && before.has_answers));
+        ck_assert(before.traits.release[0] == '\0' || before.has_answers);
+        ck_assert(before.traits.release[0] == '\0' || before.has_evidence || evidence[0] == '\0');
+        ck_assert(!before.has_evidence || evidence[0] != '\0');
         ask_with_tokens(asked);
         ck_assert_str_eq(rig.last.traits.device, before.traits.device);
         if (!rig.last.has_answers) {
@@ -709,8 +711,9 @@ static void fill_frames(unsigned asked)
 
 START_TEST(a_full_frame_omits_the_release_and_then_tokens)
 {
-    fill_frames(3);
-    fill_frames(200);
+    fill_frames(3, "streaming");
+    fill_frames(200, "streaming");
+    fill_frames(3, "");
 }
 END_TEST
 

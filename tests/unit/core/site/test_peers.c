@@ -152,6 +152,23 @@ START_TEST(a_peer_takes_the_presence_that_an_agent_reports)
 }
 END_TEST
 
+START_TEST(the_twin_of_a_node_is_the_host_that_announced_before)
+{
+    static const char key[YK_FINGERPRINT_SIZE];
+    const struct yk_id id = {3, "enc"};
+    struct yk_peer_change change;
+
+    make(16);
+    for (uint8_t host = 1; host <= 2; host++) {
+        struct yk_ann ann = {.role = YK_ROLE_PRODUCER, .traits.address = {{10, 0, 0, host}, 24}};
+
+        yk_peers_announce(&peers, &id, &ann, key, host, &change);
+    }
+    ck_assert(!change.peer->source.is_two);
+    ck_assert_mem_eq(yk_peer_twin_host(change.peer), ((uint8_t[]){10, 0, 0, 1}), 4);
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -162,6 +179,7 @@ int main(void)
         a_report_of_two_senders_does_not_add_a_node,
         a_second_deadline_in_one_pause_does_not_end_the_grace_period,
         a_peer_takes_the_presence_that_an_agent_reports,
+        the_twin_of_a_node_is_the_host_that_announced_before,
         NULL,
     };
 

@@ -330,6 +330,7 @@ START_TEST(traits_differ_in_every_member)
         {.can = 1},
         {.showing = {1, "a"}},
         {.device = "a"},
+        {.release = "1"},
         {.keeps = {1, "a"}},
         {.system = {1, "a"}},
         {.preview_port = 80},
