@@ -335,7 +335,7 @@ int main(void)
 {
     const TTest *const tests[] = {one_request_takes_back_whatever_was_switched_to_it,
                                   a_screen_that_had_no_source_has_none_again,
-        screens_that_were_there_or_have_left_stay,
+                                  screens_that_were_there_or_have_left_stay,
                                   a_preset_puts_screens_there_for_good,
                                   screens_wait_while_it_can_be_resumed,
                                   a_stop_after_the_outage_ends_the_wait,
