@@ -32,9 +32,7 @@ const char *yk_identity_encode(char out[YK_IDENTITY_TEXT_MAX], const char *node_
 
 static struct yk_slice member_text(const json_t *object, const char *name)
 {
-    const char *text = json_string_value(json_object_get(object, name));
-
-    return yk_slice_of(text != NULL ? text : "");
+    return yk_slice_of(json_string_value(json_object_get(object, name)));
 }
 
 static bool decode(const json_t *root, struct yk_identity_record *record, struct yk_id *node)

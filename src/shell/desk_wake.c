@@ -45,7 +45,7 @@ static struct yk_mac mac_of(const struct yk_desk_wake *wake, const struct yk_id 
 {
     const char *text = json_string_value(json_object_get(wake->macs, computer->text));
 
-    return yk_mac_parse(yk_slice_of(text != NULL ? text : ""));
+    return yk_mac_parse(yk_slice_of(text));
 }
 
 void yk_desk_wake_learn(struct yk_desk_wake *wake, uv_loop_t *loop, const struct yk_peers *peers,

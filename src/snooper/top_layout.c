@@ -57,10 +57,8 @@ static size_t put_escaped(const struct layout *layout, struct yk_top_line *line,
     size_t room = layout->columns > column ? layout->columns - column : 0;
     size_t size = yk_columns_cut(text, strlen(text), width < room ? width : room);
 
-    size =
-        yk_utf8_cut((struct yk_slice){(const uint8_t *)text, size}, sizeof line->text - 1 - used);
-    memcpy(line->text + used, text, size);
-    line->text[used + size] = '\0';
+    size = yk_utf8_copy(line->text + used, sizeof line->text - used,
+                        (struct yk_slice){(const uint8_t *)text, size});
     return yk_columns(text, size);
 }
 

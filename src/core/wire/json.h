@@ -117,5 +117,5 @@ size_t yk_json_string_size(struct yk_slice text);
 bool yk_utf8_valid(struct yk_slice text, size_t *points);
 /* The largest size up to `most` at which valid UTF-8 `text` can be cut between two characters. */
 size_t yk_utf8_cut(struct yk_slice text, size_t most);
-/* Copies as many whole characters of `text` as fit, and a terminator. NULL counts as "". */
-void yk_utf8_copy(char *out, size_t capacity, const char *text);
+/* Copies as many whole characters of `text` as fit, and a terminator. Returns their size. */
+size_t yk_utf8_copy(char *out, size_t capacity, struct yk_slice text);

@@ -1,5 +1,6 @@
 #include "core/wire/json_string.h"
 
+#include <assert.h>
 #include <string.h>
 
 static const char hex_digits[] = "0123456789abcdef";
@@ -377,11 +378,12 @@ size_t yk_utf8_cut(struct yk_slice text, size_t most)
     return most;
 }
 
-void yk_utf8_copy(char *out, size_t capacity, const char *text)
+size_t yk_utf8_copy(char *out, size_t capacity, struct yk_slice text)
 {
-    struct yk_slice whole = yk_slice_of(text != NULL ? text : "");
-    size_t size = yk_utf8_cut(whole, capacity - 1);
+    size_t size = yk_utf8_cut(text, capacity - 1);
 
-    memcpy(out, whole.data, size);
+    assert(capacity > 0 && text.data != NULL);
+    memcpy(out, text.data, size);
     out[size] = '\0';
+    return size;
 }

@@ -297,14 +297,11 @@ const char *yk_settings_format(const struct yk_settings *settings, yk_setting_se
     assert(capacity > 0);
     for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
         char value[YK_SETTING_TEXT_MAX], part[YK_SETTING_TEXT_MAX + 16];
-        size_t size;
 
         if (yk_setting_in(keys, key)) {
             snprintf(part, sizeof part, "%s%s=%s", used > 0 ? " " : "", keys_table[key].name,
                      yk_setting_format(settings, key, value));
-            size = yk_utf8_cut(yk_slice_of(part), capacity - 1 - used);
-            memcpy(out + used, part, size);
-            used += size;
+            used += yk_utf8_copy(out + used, capacity - used, yk_slice_of(part));
         }
     }
     out[used] = '\0';

@@ -4,6 +4,9 @@
 
 struct yk_slice yk_slice_of(const char *text)
 {
+    if (text == NULL) {
+        text = "";
+    }
     return (struct yk_slice){(const uint8_t *)text, strlen(text)};
 }
 

@@ -65,7 +65,7 @@ struct yk_slice {
     size_t size;
 };
 
-/* The bytes of a terminated string, without the terminator. */
+/* The bytes of a terminated string, without the terminator. NULL counts as "". */
 struct yk_slice yk_slice_of(const char *text);
 static inline bool yk_slice_equal(struct yk_slice a, struct yk_slice b)
 {

@@ -144,7 +144,7 @@ bool yk_switcher_read_line(struct yk_switcher *switcher, const char *line)
 
     if (name_size == 0 || size == 0 || size > YK_SWITCHER_NAME_MAX ||
         input[size + strspn(input + size, " ")] != '\0') {
-        yk_utf8_copy(switcher->message, sizeof switcher->message, line);
+        yk_utf8_copy(switcher->message, sizeof switcher->message, yk_slice_of(line));
         return false;
     }
     switcher->has_routes = true;
@@ -281,7 +281,7 @@ report(enum yk_report status, yk_faults faults, const char *format, ...)
     va_start(arguments, format);
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    yk_utf8_copy(result.detail, sizeof result.detail, text);
+    yk_utf8_copy(result.detail, sizeof result.detail, yk_slice_of(text));
     return result;
 }
 

@@ -196,7 +196,7 @@ static void read_name(struct yk_jap_answer *answer, const json_t *data)
 {
     const char *name = json_string_value(json_object_get(data, "name"));
 
-    yk_utf8_copy(answer->name, sizeof answer->name, name);
+    yk_utf8_copy(answer->name, sizeof answer->name, yk_slice_of(name));
 }
 
 /* A device returns null for hardware that it lacks. */

@@ -197,10 +197,8 @@ static void read_text(const struct yk_json *json, const char *name, char *out, s
 
     if (token != 0 && json->tokens[token].type == YK_JSON_STRING) {
         size = yk_json_unescape(yk_json_raw_string(json, token), text);
-        size = yk_utf8_cut((struct yk_slice){text, size}, capacity - 1);
     }
-    memcpy(out, text, size);
-    out[size] = '\0';
+    yk_utf8_copy(out, capacity, (struct yk_slice){text, size});
 }
 
 static bool is_object(struct yk_json *json, struct yk_slice message)

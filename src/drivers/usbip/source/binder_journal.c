@@ -77,7 +77,7 @@ static bool decode(void *into, const json_t *root)
     for (size_t i = 0; i < 2; i++) {
         const char *key = json_string_value(json_array_get(json_object_get(root, "keys"), i));
 
-        yk_utf8_copy(binder->keys[i], sizeof binder->keys[i], key);
+        yk_utf8_copy(binder->keys[i], sizeof binder->keys[i], yk_slice_of(key));
     }
     return decode_items(binder, json_object_get(root, "held"));
 }

@@ -45,7 +45,7 @@ static void add_member(const struct layout *layout, const char *path, json_t *da
 /* Writes one visible component of a path, without the characters that Windows forbids. */
 static void make_safe(char *out, size_t capacity, const char *name)
 {
-    yk_utf8_copy(out, capacity, name != nullptr && name[0] != '\0' ? name : "_");
+    yk_utf8_copy(out, capacity, yk_slice_of(name != nullptr && name[0] != '\0' ? name : "_"));
     for (char *at = out; *at != '\0'; at++) {
         if ((unsigned char)*at < ' ' || strchr("\\/:*?\"<>|", *at) != nullptr ||
             (at == out && *at == '.')) {

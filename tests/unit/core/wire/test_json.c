@@ -469,12 +469,12 @@ START_TEST(a_copy_ends_between_characters)
 
     for (size_t capacity = 1; capacity < sizeof out; capacity++) {
         memset(out, '#', sizeof out);
-        yk_utf8_copy(out, capacity, text);
+        ck_assert_uint_eq(yk_utf8_copy(out, capacity, yk_slice_of(text)), sizes[capacity - 1]);
         ck_assert_uint_eq(strnlen(out, sizeof out), sizes[capacity - 1]);
         ck_assert_mem_eq(out, text, sizes[capacity - 1]);
         ck_assert_int_eq(out[capacity], '#');
     }
-    yk_utf8_copy(out, sizeof out, NULL);
+    ck_assert_uint_eq(yk_utf8_copy(out, sizeof out, yk_slice_of(NULL)), 0);
     ck_assert_str_eq(out, "");
 }
 END_TEST

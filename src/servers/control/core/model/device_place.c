@@ -25,7 +25,7 @@ void yk_device_place_read(struct yk_control *control, struct yk_device *device,
 
     device->place = (struct yk_place){.network = (uint16_t)yk_integer_of(record, "network"),
                                       .is_confined = yk_flag_of(record, "confined")};
-    device->traits.address = yk_host_address_parse(yk_slice_of(subnet != NULL ? subnet : ""));
+    device->traits.address = yk_host_address_parse(yk_slice_of(subnet));
     if (control->stored_network == YK_OWN_NETWORK) {
         control->stored_network = device->place.network;
     }

@@ -34,7 +34,7 @@ void yk_host_note(struct yk_control *control, struct yk_device *device, const st
 
 static void read_host(struct yk_device *device, const char *address)
 {
-    struct yk_slice text = yk_slice_of(address != NULL ? address : "");
+    struct yk_slice text = yk_slice_of(address);
 
     if (!yk_scan_ipv4(&text, device->host)) {
         memset(device->host, 0, sizeof device->host);

@@ -29,7 +29,7 @@ static const struct reason {
     [YK_DUE_OLD_KEYS] = {"old-keys",
                          "an admin has left, and all backups have the old recovery code and keys; "
                          "download a new backup",
-                         .is_urgent = true, .stays = true},
+                         .remedy = BACKUP, .is_urgent = true, .stays = true},
     [YK_DUE_LOST_FILES] = {"lost-files",
                            "some uploaded files were lost with a box; restore them from a backup, "
                            "or forget them under Content",
@@ -46,13 +46,13 @@ static const struct reason {
                                .remedy = CODE},
     [YK_DUE_NEW_CODE] = {"new-code",
                          "the new recovery code does not open older backups; download a new backup",
-                         .is_urgent = true},
+                         .remedy = BACKUP, .is_urgent = true},
     [YK_DUE_NEW_PASSWORD] = {"new-password",
                              "an admin's password has been reset, and the new one does not open "
                              "older backups; download a new backup",
-                             .is_urgent = true},
+                             .remedy = BACKUP, .is_urgent = true},
     [YK_DUE_UPLOADS] = {"uploads", "some uploaded files are in no backup; download a backup",
-                        .stays = true},
+                        .remedy = BACKUP, .stays = true},
     [YK_DUE_NO_COPY] = {"no-copy",
                         "no other box keeps a copy of this site, so it would be lost with the "
                         "server's disk; download a backup",
@@ -79,7 +79,7 @@ static void add_digests(json_t *digests, const json_t *files)
     for (size_t i = 0; i < json_array_size(files); i++) {
         const json_t *file = json_array_get(files, i);
         const char *name = yk_text_of(file, "name");
-        json_int_t sum = yk_checksum(0, yk_slice_of(name != nullptr ? name : ""));
+        json_int_t sum = yk_checksum(0, yk_slice_of(name));
         char digest[64] = "";
 
         yk_append(digest, sizeof digest, "", "%" JSON_INTEGER_FORMAT " %" JSON_INTEGER_FORMAT, sum,

@@ -34,7 +34,7 @@ struct yk_id yk_id_from(const char *text)
 {
     struct yk_id id;
 
-    yk_id_parse(&id, yk_slice_of(text != NULL ? text : ""));
+    yk_id_parse(&id, yk_slice_of(text));
     return id;
 }
 

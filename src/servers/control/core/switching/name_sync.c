@@ -35,7 +35,7 @@ static struct yk_settings stored_name(const struct yk_device *device)
     uint64_t stamp = (uint64_t)yk_integer_of(device->settings, "name_stamp");
     struct yk_settings stored = {0};
 
-    if (yk_setting_parse(&stored, NAME, yk_slice_of(name != NULL ? name : ""))) {
+    if (yk_setting_parse(&stored, NAME, yk_slice_of(name))) {
         stored.stamps[NAME] = stamp == 0 && name != NULL ? LEGACY_STAMP : stamp;
     }
     return stored;
