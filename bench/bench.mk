@@ -46,7 +46,7 @@ bench-web: web ## benchmark: compare a still web page with a still desktop, and 
 	$(Q)BUILD=$(BUILD) bench/web
 
 .PHONY: bench-gateway
-bench-gateway: gateway encoder preview ## benchmark: measure browser screens [ONLY="change switch try page one eight sixteen long" MINUTES=30 BASE_BUILD=folder]
+bench-gateway: gateway encoder preview ## benchmark: measure browser screens [ONLY="change switch try page one eight sixteen live long" MINUTES=30 BASE_BUILD=folder]
 	$(Q)tools/deps gateway-test gateway-long try
 	$(Q)BUILD=$(BUILD) bench/gateway --rounds $(ROUNDS) $(addprefix --minutes ,$(MINUTES)) $(addprefix --base ,$(BASE_BUILD)) $(ONLY)
 
