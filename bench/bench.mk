@@ -33,8 +33,9 @@ bench-sources: encoder ## benchmark: measure the CPU time of image sources and o
 	$(Q)BUILD=$(BUILD) bench/loops
 	$(Q)BUILD=$(BUILD) bench/stills
 
-bench-multiview: screen ## benchmark: measure four 1080p tiles on one display
+bench-multiview: screen encoder ## benchmark: measure four 1080p tiles on one display
 	$(Q)tools/deps screen-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) bench/multiview
 
 bench-retune: screen encoder ## benchmark: measure a change of TV channel, from the request to the picture
@@ -62,6 +63,7 @@ bench-present: screen encoder ## benchmark: measure presenting from Chromium [ON
 
 bench-network: encoder ## benchmark: compare the CPU time of relaying network streams with ffmpeg
 	$(Q)tools/deps screen-test
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs
 	$(Q)BUILD=$(BUILD) bench/network
 
 # The default of ROUNDS is for much shorter rounds.

@@ -1,9 +1,9 @@
 """A simulated 1080p60 capture card: frame rate, CPU time and picture quality of yoke-encoder and of ffmpeg."""
 
 import dataclasses
+import functools
 import pathlib
 import re
-import socket
 import struct
 import subprocess
 import time
@@ -11,12 +11,13 @@ from collections.abc import Callable
 
 import screen
 from figures import say
-from lab import BUILD, ROOT, LabError, Process, command
+from lab import ROOT, LabError, Process, command
 from media import quality, stamp, tap
 from media.display import FULL_HD, GREEN, PIXEL_SIZE, Size
 from media.latency import default_kbits_per_s
 from media.studio import GROUP, KEYFRAME_PERIOD_S, Studio
 from media.summary import mean, median
+from page_servers import family
 from rest import cpu_s
 
 RATE = 60
@@ -29,7 +30,7 @@ YOKE_WARM_UP_S = 10  # it adapts to the host
 FFMPEG_WARM_UP_S = 2
 SLIDE_WARM_UP_S = 4  # the period then begins and ends at rest
 SSIM_STEP = 17  # frames
-NO_CARD = "audio=missing"  # the encoder then sends silence
+NO_CARD = "missing"  # as the sound card; the encoder then sends silence
 FONT = "/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf"
 FFMPEG = ["ffmpeg", "-nostdin", "-y", "-v", "error"]
 RAW = ["-f", "rawvideo", "-pix_fmt", "bgr0"]
@@ -128,30 +129,14 @@ class Card:
             device.writelines(data.ljust((SLOT_MIB << 20) - 4, b"\0") + struct.pack("I", len(data)) for data in buffers)
 
 
-def start_yoke(card: Card, size: str = str(FULL_HD), rate: str = str(RATE), options: tuple[str, ...] = ()) -> Process:
-    link, other_end = socket.socketpair(type=socket.SOCK_SEQPACKET)
-    card.studio.on_close(link.close)
-    with other_end:
-        return card.host.spawn(
-            "encoder",
-            [
-                BUILD / "yoke-encoder",
-                "capture:/dev/video0",
-                GROUP,
-                screen.PORT,
-                card.host.address,
-                size,
-                rate,
-                "auto",
-                *options,
-            ],
-            card.env,
-            other_end,
-        )
+def start_yoke(card: Card, **settings: object) -> Process:
+    source = card.studio.add_source(card.host, {"source": "capture:/dev/video0", **settings}, env=card.env)
+    assert source.process is not None
+    return source.process
 
 
-def start_yoke_auto(card: Card) -> Process:
-    return start_yoke(card, "auto", "auto", ("size=auto",))
+start_yoke_1080p60 = functools.partial(start_yoke, size=str(FULL_HD), frame_rate=RATE)
+start_yoke_auto = functools.partial(start_yoke, size="auto")
 
 
 def start_ffmpeg(card: Card) -> Process:
@@ -164,6 +149,7 @@ def start_ffmpeg(card: Card) -> Process:
         f"-bufsize {kbits_per_s // 4}k -g {KEYFRAME_PERIOD_S * RATE} "
         f"-f mpegts udp://{GROUP}:{screen.PORT}?pkt_size=1316&localaddr={card.host.address}"
     )
+    card.studio.tap.key = None
     return card.host.spawn("ffmpeg", [*FFMPEG, *options.split()], card.env)
 
 
@@ -199,16 +185,21 @@ def decode(frames: list[tap.Frame], first: int) -> tuple[list[Size], list[bytes]
     return sizes, split_frames(done.stdout)
 
 
+def used_by(sender: Process) -> float:
+    """CPU seconds, including those of threads that have ended, as after a change of size."""
+    return float(sum(map(cpu_s, family(sender.pid))))
+
+
 def measure(card: Card, start_sender: Callable[[Card], Process], warm_up_s: float) -> Round:
     studio, launched_at = card.studio, time.monotonic()
     sender = start_sender(card)
     sender.wait_until("the first frame", lambda: studio.tap.between(launched_at, time.monotonic()), explain=sender.log)
     time.sleep(warm_up_s)
-    start, used_s = time.monotonic(), cpu_s(sender.pid)
+    start, used_s = time.monotonic(), used_by(sender)
     time.sleep(KEYFRAME_PERIOD_S)
-    end, used_s = time.monotonic(), cpu_s(sender.pid) - used_s
+    end, used_s = time.monotonic(), used_by(sender) - used_s
     time.sleep(0.2)  # completes the last frame
-    sender.kill()
+    sender.end()
     frames = [frame for frame in tap.video_frames(studio.tap.between(launched_at, time.monotonic())) if frame.at < end]
     count, seconds = sum(frame.at >= start for frame in frames), end - start
     if count == 0:
@@ -251,21 +242,21 @@ def compare(name: str, card: Card, senders: dict[str, Callable[[Card], Process]]
         )
 
 
-def cpu_pct(card: Card, buffers: list[bytes], options: tuple[str, ...] = ()) -> float:
+def cpu_pct(card: Card, buffers: list[bytes], **settings: object) -> float:
     """Over one keyframe period, so that a slide's figure includes sharpening it again."""
     card.fill(buffers)
-    launched_at, sender = time.monotonic(), start_yoke(card, options=options)
+    launched_at, sender = time.monotonic(), start_yoke_1080p60(card, **settings)
     sender.wait_until(
         "the first frame", lambda: card.studio.tap.between(launched_at, time.monotonic()), explain=sender.log
     )
     time.sleep(SLIDE_WARM_UP_S)
-    start, used_s = time.monotonic(), cpu_s(sender.pid)
+    start, used_s = time.monotonic(), used_by(sender)
     time.sleep(KEYFRAME_PERIOD_S)
-    end, used_s = time.monotonic(), cpu_s(sender.pid) - used_s
-    sender.kill()
+    end, used_s = time.monotonic(), used_by(sender) - used_s
+    sender.end()
     if not card.studio.tap.between(end - 1, end):
         raise LabError(f"{sender.name} stopped sending\n{sender.log()}")
-    if NO_CARD in options and not tap.has_audio(card.studio.tap.between(start, end)):
+    if "audio" in settings and not tap.has_audio(card.studio.tap.between(start, end)):
         raise LabError(f"{sender.name} sent no audio track\n{sender.log()}")
     return 100 * used_s / (end - start)
 
@@ -301,7 +292,7 @@ def run_slide(rounds: int, clip: pathlib.Path | None) -> None:
             scenes = {"slide": [slide] * FRAMES, "dense": [dense] * FRAMES, "moving": card.encode(footage)}
             results = [
                 {scene: cpu_pct(card, buffers) for scene, buffers in scenes.items()}
-                | {"with_sound": cpu_pct(card, scenes["slide"], (NO_CARD,))}
+                | {"with_sound": cpu_pct(card, scenes["slide"], audio=NO_CARD)}
                 for _ in range(rounds)
             ]
         say(f"slide.{name}.cpu_pct", **{scene: median([one[scene] for one in results]) for scene in results[0]})
@@ -317,10 +308,13 @@ def run_slide(rounds: int, clip: pathlib.Path | None) -> None:
 def run_yuyv(rounds: int, clip: pathlib.Path | None) -> None:
     with Studio(FULL_HD) as studio:
         compare(
-            "yuyv", Card(studio, "YUYV", make_footage(clip)), {"1080p60": start_yoke, "auto": start_yoke_auto}, rounds
+            "yuyv",
+            Card(studio, "YUYV", make_footage(clip)),
+            {"1080p60": start_yoke_1080p60, "auto": start_yoke_auto},
+            rounds,
         )
 
 
 def run_mjpeg(rounds: int, clip: pathlib.Path | None) -> None:
     with Studio(FULL_HD) as studio:
-        compare("mjpeg", Card(studio, "MJPG", make_footage(clip)), {"1080p60": start_yoke}, rounds)
+        compare("mjpeg", Card(studio, "MJPG", make_footage(clip)), {"1080p60": start_yoke_1080p60}, rounds)
