@@ -11,7 +11,7 @@ import agent
 import api
 import case
 from api import Client
-from backup_file import DATABASE, BackupFile, download, tar_of, wait_ended
+from backup_file import DATABASE, download, tar_of, wait_ended
 from box import Box
 from case import equal, true
 from clock import Clock
@@ -20,7 +20,7 @@ from lab import ROOT, wait_for
 
 PASSWORD = " the öwner's own "
 MAIL = {"host": "smtp.example", "user": "yoke", "password": "mail-7351", "from": "a@b.example", "to": ["c@b.example"]}
-RECORDED = ROOT / "tests/upgrade/archive"
+RELEASES = ROOT / "tests/upgrade/releases"
 SERVER_UID = 54321
 
 
@@ -163,20 +163,9 @@ def test_a_prepared_backup_is_for_admins_and_expires(lab):
     wait_for("it is logged", lambda: "requested a backup" in str(owner.call("GET", "/log")["rows"]))
 
 
-def test_the_recorded_backup_restores(lab):
-    backup = BackupFile((RECORDED / "backup.tar").read_bytes())
-    context = json.loads((RECORDED / "context.json").read_text())
-    for name in ("password", "recovery_code"):
-        control = Control(lab.host(name.replace("_", "-")))
-        case.exits(restore(control, backup.data, context[name]), 0, f"the restore with the {name}")
-        owner = Client(control.start().host).sign_in(name="admin", password=context["password"])
-        equal([room["name"] for room in owner.call("GET", "/state")["rooms"]], context["rooms"], "the rooms")
-        control.process.end()
-
-
 def test_the_databases_of_earlier_releases_restore(lab):
-    releases, control = RECORDED.with_name("releases"), Control(lab.host("office"))
-    files = [*releases.glob("*/files/**/control.db"), *releases.glob("*/pub/backup.db")]
+    control = Control(lab.host("office"))
+    files = [*RELEASES.glob("*/files/**/control.db"), *RELEASES.glob("*/pub/backup.db")]
     true(len(files) > 7, f"the recorded databases: {files}")
     for file in files:
         case.exits(restore(control, file.read_bytes()), 0, f"the restore of {file}")

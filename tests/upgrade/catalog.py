@@ -18,12 +18,16 @@ import history
 import hotel_fixtures
 import hotel_probes
 import hotel_readers
+import inn
+import inn_probes
+import inn_readers
 import links
 import probes
 import pub_fixtures
 import pub_probes
 import pub_readers
 import readers
+import school
 import studio
 import studio_probes
 import venue_fixtures
@@ -80,6 +84,8 @@ SITES = {
     "former": Site(former_files.write_former_files, ("0.8.0",), {"0.8.0": [former_files.former_files]}),
     "agency": Site(agency.write_agency, ("0.9.0",), {"0.9.0": [agency.agency_choices, agency.open_node]}),
     "clinic": Site(clinic.write_clinic, ("0.10.0",), {"0.10.0": [clinic.clinic_control, clinic.clinic_nodes]}),
+    "school": Site(school.write_school, ("0.11.0",), {"0.11.0": school.READERS}),
+    "inn": Site(inn.write_inn, ("0.11.0",), {"0.11.0": inn_readers.READERS}),
 }
 # Each with the releases whose files it applies to, oldest first.
 WRITERS = {site.writer: site.releases() for site in SITES.values()}
@@ -99,6 +105,7 @@ PROBES = (
     former_files.replacement_statuses,
     heartbeats.heartbeat_api,
     agency.agency_api,
+    inn_probes.inn_link,
 )
 HELPERS = {"journals": "0.1.0", "streams": "0.3.0"}  # C programs, from these versions
 SURFACE = history.folder(history.LAST)  # only the last release has one

@@ -7,8 +7,8 @@ import history
 from compare import Surface
 
 # Since the last release. Empty this when you record the next one.
-REMOVED_OPTIONS = {"yoke pair: flags": {"--known"}}
-REMOVED_MEMBERS = {"can_auto_size", "can_low_delay", "can_multicast", "can_page_language", "can_show_as_is", "can_tune"}
+REMOVED_OPTIONS: dict[str, set[str]] = {}  # by their subjects in surface/
+REMOVED_MEMBERS: set[str] = set()
 
 
 def without_removed(surface: Surface) -> Surface:
@@ -51,10 +51,9 @@ def withdraw_keyboards(values: dict[str, Any]) -> None:
 
 def comparable(release: pathlib.Path, reader: str, recorded: Any, found: Any) -> tuple[Any, Any]:
     """Returns the recorded and the found values, without the differences that are intended."""
-    if reader == "hotel_control":
-        withdraw_keyboards(recorded)
     if release in history.recorded("0.10.0"):
         return recorded, found
     if reader == "hotel_control":
         withdraw_computers(recorded)
+        withdraw_keyboards(recorded)
     return recorded, with_former_encrypt(found)

@@ -15,10 +15,12 @@ import heartbeats
 import history
 import hotel_probes
 import hotel_readers
+import inn_readers
 import links
 import probes
 import pub_readers
 import readers
+import school
 import studio
 import studio_probes
 import venue_network
@@ -38,6 +40,12 @@ def copy_release(lab, version="0.1.0"):
 def delete_records(files, condition):
     with contextlib.closing(sqlite3.connect(files / DATABASE)) as database, database:
         database.execute(f"DELETE FROM records WHERE {condition}")
+
+
+def remove_members(database, kind, *paths):
+    with contextlib.closing(sqlite3.connect(database)) as opened, opened:
+        for path in paths:
+            opened.execute("UPDATE records SET value = json_remove(value, ?) WHERE kind = ?", (path, kind))
 
 
 def replace(path, old, new):
@@ -205,7 +213,7 @@ def test_another_stream_key_and_another_partition_layout_are_reported(lab):
     release = copy_release(lab, history.LAST)
     seal = json.loads((release / "stream.json").read_text())["media"]["seal"]
     replace(release / "stream.json", seal, f"{seal[:9]}{'0' * 32}")
-    expect_losses(lab, release, links.encrypted_stream, "/datagrams/0", "/datagrams/7")
+    expect_losses(lab, release, links.encrypted_stream, "/datagrams/1", "/datagrams/7")  # the first is a notice
     for old, new in {
         "yoke-box 805": "yoke-box 806",
         "Label=yoke-data": "Label=data",
@@ -450,6 +458,59 @@ def test_an_export_that_has_lost_the_choice_of_a_plain_source_is_reported(lab):
     with contextlib.closing(sqlite3.connect(release / "pub/backup.db")) as database, database:
         database.execute("UPDATE records SET value = replace(value, 'encryption', 'unknown') WHERE kind = 'box_nodes'")
     expect_losses(lab, release, pub_readers.pub_backup, "/nodes/Antenna/encryption")
+
+
+def test_a_lost_host_zone_offer_wait_or_derived_name_is_reported(lab):
+    release = copy_release(lab, "0.11.0")
+    database = release / "school/files" / DATABASE
+    remove_members(database, "host_zone", "$.name")
+    remove_members(database, "devices", "$.opt_in")
+    remove_members(database, "settings", "$.for_computer", "$.derived_name")
+    remove_members(database, "schedule_runs", "$.missed_screens")
+    replace(database, '"lock":', '"none":')
+    expect_losses(
+        lab,
+        release,
+        school.school_control,
+        "/time zone",
+        "/the guest sees/camera",
+        "/the guest sees/card",
+        "/renamed keyboard",
+        "/missed screens",
+        "/waiting runs",
+    )
+
+
+def test_a_lost_presenter_is_reported(lab):
+    release = copy_release(lab, "0.11.0")
+    remove_members(release / "school/files" / DATABASE, "devices", "$.position[7].presenter")
+    expect_losses(lab, release, school.school_screens, "/switched back after/0/presenter")
+
+
+def test_a_lost_key_mark_is_reported(lab):
+    release = copy_release(lab, "0.11.0")
+    (release / "school/files/var/lib/yoke/gym.json.keyed").unlink()
+    expect_losses(lab, release, school.key_marks, "/exit status")
+
+
+def test_lost_causes_of_reminders_are_reported(lab):
+    release = copy_release(lab, "0.11.0")
+    for moment, kind, path in (
+        ("saved", "recovery_copy", "$.uploads"),
+        ("unsaved", "recovery_copy", "$.dismissed"),
+        ("renewed", "recovery_copy", "$.outdated"),
+        ("replaced", "box_nodes", "$.export.has_lost_files"),
+    ):
+        remove_members(release / f"inn/{moment}.db", kind, path)
+    replace(release / "inn/exposed.db", "exposed", "exposes")
+    expect_losses(lab, release, inn_readers.reminders, *(f"/{moment}/due" for moment in inn_readers.MOMENTS))
+
+
+@early
+def test_a_forgotten_lack_of_a_login_is_reported(lab):
+    release = copy_release(lab, "0.11.0")
+    remove_members(release / "inn/replaced.db", "box_nodes", "$.lacks")
+    expect_losses(lab, release, inn_readers.lacking_logins, "/heirs/Door/needs")
 
 
 def test_a_reply_may_gain_members_but_a_request_no_arguments(_lab):

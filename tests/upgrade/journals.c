@@ -2,6 +2,8 @@
  *
  *   journals consumer|producer NODE        prints a journal with an entry in every stage
  *   journals consumer|producer NODE FILE   loads a journal and prints every saved field
+ *
+ * tests/upgrade/record defines WITHOUT_TERMS for the releases before 0.11.0.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -26,6 +28,10 @@ static const struct yk_usbip_journal imports = {
                  .target = {"10.77.0.9", 3240, 1, "1-1"},
                  .port = 1,
                  .stamp = {4294967301, 1790000000123456789},
+#ifndef WITHOUT_TERMS
+                 .terms = {{.text = "kvm", .size = 3}, "0a1b2c3d", true},
+                 .origin = {.interface = "eth0", .address = {0x02004d0a}},
+#endif
                  .devid = 65538,
                  .devnum = 7},
                 {.stage = YK_USBIP_MADE,
@@ -37,11 +43,18 @@ static const struct yk_usbip_journal imports = {
                  .port = 9,
                  .stamp = {503, 1790000002000000002}},
                 {.stage = YK_USBIP_INTENT, .target = {"10.77.0.9", 3240, 4, "2-2"}}},
+#ifndef WITHOUT_TERMS
+    .loss = "writes to /mnt/stick were lost",
+#endif
     .before_count = 2,
     .before = {{1, true, {4294967301, 1790000000123456789}}, {3, false, {504, 5}}},
 };
 
 static const struct yk_usbip_binder bindings = {
+#ifndef WITHOUT_TERMS
+    .is_encrypted = true,
+    .keys = {"0a1b2c3d", "4e5f6a7b"},
+#endif
     .count = 3,
     .items = {{.busid = "1-1", .hold = YK_USBIP_BOUND, .entered = true, .devnum = 2},
               {.busid = "1-2.3", .hold = YK_USBIP_TAKING, .devnum = 3},
@@ -63,6 +76,13 @@ static bool print_imports(const char *node, const char *path, struct yk_refusal 
                stages[entry->stage], entry->target.host, entry->target.port, entry->target.mark,
                entry->target.busid, entry->port, entry->stamp.inode, entry->stamp.mtime_ns,
                entry->devid, entry->devnum);
+#ifndef WITHOUT_TERMS
+        if (entry->terms.source.size > 0) {
+            printf("terms source=%s key=%s encrypted=%d interface=%s address=%08" PRIx32 "\n",
+                   entry->terms.source.text, entry->terms.key, entry->terms.is_encrypted,
+                   entry->origin.interface, entry->origin.address.s_addr);
+        }
+#endif
     }
     for (size_t i = 0; i < journal.before_count; i++) {
         const struct yk_usbip_before *before = &journal.before[i];
@@ -70,6 +90,11 @@ static bool print_imports(const char *node, const char *path, struct yk_refusal 
         printf("before port=%u used=%d inode=%" PRIu64 " mtime=%" PRId64 "\n", before->port,
                before->in_use, before->stamp.inode, before->stamp.mtime_ns);
     }
+#ifndef WITHOUT_TERMS
+    if (journal.loss[0] != 0) {
+        printf("loss %s\n", journal.loss);
+    }
+#endif
     return true;
 }
 
@@ -86,6 +111,12 @@ static bool print_bindings(const char *node, const char *path, struct yk_refusal
         printf("%s busid=%s entered=%d devnum=%" PRIu32 "\n", holds[item->hold], item->busid,
                item->entered, item->devnum);
     }
+#ifndef WITHOUT_TERMS
+    if (binder.keys[0][0] != 0) {
+        printf("terms encrypted=%d keys=%s,%s\n", binder.is_encrypted, binder.keys[0],
+               binder.keys[1]);
+    }
+#endif
     return true;
 }
 

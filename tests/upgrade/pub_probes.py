@@ -65,6 +65,13 @@ def add_restore_requests(surface, host, box, code):
     )
 
 
+def without_login_ids(reply):
+    """An export has its logins by the IDs of their nodes, which are random."""
+    if logins := reply.get("result", {}).get("logins"):
+        reply["result"]["logins"] = {"ID": next(iter(logins.values()))}
+    return reply
+
+
 @case.early
 def pub_link(lab):
     hotel = Hotel(lab)
@@ -104,9 +111,8 @@ def replace_first_box(hotel, box):
     for call in CALLS:
         client.add(*call)
     add_restore_requests(surface, hotel.rack.host, box, client.names["code"])
-    surface.add(
-        "export of a box", *members(ask_box(hotel.rack.host, box, {"request": "export"}, key=box.state()["key"]))
-    )
+    export = ask_box(hotel.rack.host, box, {"request": "export"}, key=box.state()["key"])
+    surface.add("export of a box", *members(without_login_ids(export)))
     wait_answered(*ERRANDS)
     client.names["now"] = int(time.time())
     client.add("POST", "/clock", {"time": "{now}"})
@@ -125,6 +131,6 @@ def replace_first_box(hotel, box):
             "arguments"
         )  # the server may stop before it sends this
         if request["request"] in REQUESTS and not is_erasure:
-            add_exchange(surface, "key", request, reply)
+            add_exchange(surface, "key", request, without_login_ids(reply))
     box.cut_power()
     return without_varying_types(surface)

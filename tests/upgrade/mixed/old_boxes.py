@@ -8,6 +8,7 @@ import catalog
 import club_probes
 import hall_probes
 import history
+import inn_probes
 import links
 import pub_probes
 from case import equal
@@ -108,6 +109,14 @@ def test_the_new_server_sets_low_delay_on_an_old_box(lab):
 
 def test_an_old_server_sets_low_delay_on_a_new_box(lab):
     expect_recorded(hall_probes.low_delay_link, hall_probes.use_low_delay(*with_old_server(lab)))
+
+
+def test_the_new_server_backs_up_an_old_box(lab):
+    expect_recorded(inn_probes.inn_link, inn_probes.back_up_box(*with_old_box(lab)))
+
+
+def test_an_old_server_backs_up_a_new_box(lab):
+    expect_recorded(inn_probes.inn_link, inn_probes.back_up_box(*with_old_server(lab)))
 
 
 def connect_desk(lab, old_node):

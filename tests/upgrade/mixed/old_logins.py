@@ -4,13 +4,12 @@ import json
 import shutil
 
 from avahi import start_bus
-from api import Client
 from box_host import FAKE_ENCODER
-from case import equal, true
-from continuing import PASSWORD, new_box, wait_heirs
+from case import equal
+from continuing import new_box, wait_heirs
 from control import Control
 from lab import wait_for
-from old_nodes import RELEASE, released_yoke, start_with
+from old_nodes import RELEASE
 from old_restore import released_boxes
 
 URL = "rtsp://viewer:Planted@127.0.0.1/door"
@@ -36,14 +35,3 @@ def test_an_old_spare_gets_them(lab):
     wait_heirs(control.call, spare)
     node = json.loads((spare.etc / f"{door.replace(bar.id, spare.id)}.json").read_text())
     equal(node["driver"]["source"], URL, "the camera")
-
-
-def test_a_server_that_is_rolled_back_to_0_10_0_does_not_hand_them_out(lab):
-    control, _, _ = with_dead_camera_box(lab)
-    control.call("PUT", "/accounts/boss", {"role": "admin", "password": PASSWORD})
-    control.process.end()
-    true(b"Planted" in control.database.read_bytes(), "this release has kept the login")
-    start_with(released_yoke(lab, "0.10.0"), control)
-    admin = Client(control.host).sign_in(name="boss", password=PASSWORD)
-    backup = admin.call("POST", "/backup", {"password": PASSWORD})
-    true(b"Planted" not in backup and b"/door" in backup, "the download has all but the login")

@@ -8,8 +8,8 @@ import history
 RELEASE = os.environ.get("YOKE_RELEASE", history.LAST)
 
 
-def released_yoke(lab, version=RELEASE):
-    return history.unpack(history.COMMITS[version], lab.dir / version)
+def released_yoke(lab):
+    return history.unpack(history.COMMITS[RELEASE], lab.dir / RELEASE)
 
 
 def start_with(program, node):

@@ -5,22 +5,22 @@ import shutil
 from backup_file import DATABASE, download
 from box_host import BoxHost
 from case import equal, true
-from continuing import PASSWORD, Owner, destroy, expect_refusal, new_box
+from continuing import PASSWORD, Owner, destroy, new_box
 from image_host import NEW, Builder, ImageHost
 from lab import BUILD, wait_for
 from old_nodes import RELEASE, released_yoke
 from updates import Updater
 
 
-def released_boxes(lab, *names, version=RELEASE):
-    programs = released_yoke(lab, version).parent
+def released_boxes(lab, *names):
+    programs = released_yoke(lab).parent
     (programs / "yoke-encoder").unlink(missing_ok=True)
     (programs / "yoke-player.so").touch()
     old = [BoxHost(lab, name) for name in names]
     for box in old:
         for folder in (box.programs, BUILD):
             box.host.run(["mount", "--bind", programs, folder])
-        equal(box.boot().yoke("version", "--json").json()[0]["yoke"], version, "the box's version")
+        equal(box.boot().yoke("version", "--json").json()[0]["yoke"], RELEASE, "the box's version")
     return old
 
 
@@ -55,16 +55,17 @@ def erase_data(box):
                 path.unlink()
 
 
-def test_a_spare_without_archives_updates_itself_and_then_takes_one(lab):
+def test_an_old_spare_opens_a_new_archive_before_and_after_its_update(lab):
     """The steps of "Update a spare", after the first box has died."""
     office, bar = new_box(lab, "office"), new_box(lab, "bar")
     owner = Owner(lab, office, bar)
     archive, _ = download(owner.api, PASSWORD)
     destroy(office)
-    (spare,) = released_boxes(lab, "spare", version="0.10.0")
+    (spare,) = released_boxes(lab, "spare")
     builder = Builder(lab)
     image = ImageHost(spare, builder)
-    expect_refusal(owner.restore(spare, archive.data, check=True), "damaged")
+    check = owner.restore(spare, archive.members[DATABASE], password=PASSWORD, check=True)
+    equal(check.get("error"), None, "the error of the old spare's check")
 
     owner.start_site(spare)
     Updater(owner.api, spare.id).update(builder.build())

@@ -15,7 +15,6 @@ from hotel_fixtures import upload
 from lab import BUILD, DEADLINE_S
 from old_nodes import RELEASE, released_yoke
 from screen import RATE, Screen, join, make_displays_private, make_picture, need_everything
-from wiretap import Wiretap
 
 PACKET_BYTES, SYNC_BYTE = 188, 0x47
 WATCH_PAGE = """
@@ -80,7 +79,7 @@ class Site:
         self.box_folders = (self.box.programs, BUILD)
         install_release(self.box.host, programs, self.box_folders)
         self.menu = self.add_menu(self.box.boot())
-        tablet.open(self.browser_screen.stored_link)
+        tablet.open(self.browser_screen.link)
         tablet.wait_state("connected")
         tablet.keys("Enter")
 
@@ -184,7 +183,7 @@ def test_no_screen_is_dark_beyond_its_own_restart_or_that_of_its_source(lab):
         site.expect_encrypted(visitor)
         site.show("film", "blue")
         site.wait_moving()
-        site.tv_agent.wait_status("several notices", lambda status: status["self"]["stream"]["datagrams_per_s"])
+        site.tv_agent.wait_status("has measured", lambda status: status["self"]["stream"]["datagrams_per_s"])
         tv = site.tv_agent.wait_state("active")["self"]
         faults = set(tv["faults"]) - {"sound-no-device"}  # its host has no sound card
         equal((faults, tv["stream"]["lost_packets"]), (set(), 0), "the old TV's faults and loss")
@@ -200,25 +199,16 @@ def test_a_kiosk_plays_after_the_upgrade_without_a_touch(lab):
     screen = gateway.screen("kiosk")
     case.pair(screen, "kiosk", source.id, wait="applied")
     with viewer.Chromium(lab, lab.host("kiosk")) as kiosk:
-
-        def wait_playing(link):
-            kiosk.wait(link, lambda: kiosk.run("return location.href") == link and kiosk.run(FRAMES) > RATE)
-            kiosk.wait_colour("red")
-
-        wiretap = Wiretap(kiosk.host)
-        kiosk.open(screen.stored_link)
-        wait_playing(screen.stored_link)
-        equal(wiretap.leaks(screen.link), {"frames", "texts", "the link"}, "what a listener gets from the release")
+        kiosk.open(screen.link)
+        kiosk.wait_colour("red")
         upgrade(gateway.host)
         equal(gateway.process.end(), 0, "the gateway's exit status")
+        equal(source.stop(), 0, "the source's exit status")
+        make_picture(lab.dir / "film.ts", "blue")  # so that a held picture cannot pass
+        source.start()
         gateway.start()
         restart(screen)
-        wait_playing(screen.link)
-        kiosk.open("about:blank")
-        wiretap = Wiretap(kiosk.host)
-        kiosk.open(screen.stored_link)  # its start page
-        wait_playing(screen.link)
-        equal(wiretap.leaks(screen.link), set(), "what he gets after the upgrade")
+        kiosk.wait_colour("blue")
 
 
 def test_a_source_that_was_made_plain_stays_plain(lab):
