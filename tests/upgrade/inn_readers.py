@@ -123,7 +123,8 @@ def waiting_heirs(lab: Lab, release: pathlib.Path) -> dict[str, object]:
 
 def reminders(lab: Lab, release: pathlib.Path) -> dict[str, object]:
     """Fifteen days after the recording, when uploads that are in no backup raise an alert."""
-    inn = restore_inn(lab, release)
+    inn = Inn(lab)
+    copy_files(release / "inn/files", inn.root)
     inn.env |= Clock(lab, "later", context_of(release / "inn")["time"] + 15 * DAY_S - time.time()).env
     inn.write("control.json", {"alerts": {"webhook": f"http://127.0.0.1:{WEBHOOK_PORT}/", "after_s": 5}})
     values: dict[str, object] = {}

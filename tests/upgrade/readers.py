@@ -41,7 +41,8 @@ def advance_to_recording(lab, folder):
         return
     clock, real_time = recorded_clock(lab, folder), time.time
     lab.dir.chmod(0o711)  # a box tries a source as another user, who also reads the clock
-    keep_patch(lab, unittest.mock.patch.dict(agent.SANITIZER_ENV, clock.env))
+    library = shutil.copy(clock.env["LD_PRELOAD"], lab.agent_dir)  # a box hides the build folder
+    keep_patch(lab, unittest.mock.patch.dict(agent.SANITIZER_ENV, clock.env | {"LD_PRELOAD": str(library)}))
     keep_patch(lab, unittest.mock.patch("time.time", lambda: real_time() + clock.wall_s))
 
 
