@@ -13,6 +13,7 @@ from lab import ROOT, command
 
 RELEASES = pathlib.Path(__file__).resolve().parent / "releases"
 CACHE = ROOT / "build/releases"
+NACL_JS = "build/tools/nacl-fast.js"
 COMMITS = {
     "0.1.0": "9424c83",
     "0.2.0": "0511038b",
@@ -87,6 +88,11 @@ def _build(commit):
         work, result = pathlib.Path(name), pathlib.Path(staging) / commit
         command([*git, "archive", "--prefix=yoke/", "-o", work / "source.tar", commit])
         command(["tar", "-C", work, "-xf", work / "source.tar"])
+        # As in make deb: Debian's compiler may be too old, and its TweetNaCl.js would install its Node.js.
+        compiler = command(["dpkg-architecture", "-q", "DEB_HOST_GNU_TYPE"]).strip() + "-gcc"
+        machine.run(["env", "-C", ROOT, "tools/deps-compiler", compiler], "fetching the compiler")
+        machine.run(["make", "-C", ROOT, NACL_JS], "unpacking TweetNaCl.js")
+        shutil.copy(ROOT / NACL_JS, work)
         # -w: an old release may use -Werror, and a newer compiler has new warnings.
         machine.run(
             [
@@ -94,10 +100,13 @@ def _build(commit):
                 "-C",
                 work / "yoke",
                 *machine.ENV,
+                f"PATH={ROOT}/build/gcc/bin:/usr/sbin:/usr/bin:/sbin:/bin",
                 f"COMMIT={found.stdout.strip()}",
                 "DEB_BUILD_OPTIONS=noautodbgsym",
                 "DEB_CFLAGS_APPEND=-w",
+                "NACL_JS=../nacl-fast.js",
                 "dpkg-buildpackage",
+                "--build-profiles=pkg.yoke.own-tweetnacl",
                 "-b",
                 "-us",
                 "-uc",
