@@ -33,6 +33,8 @@ static void reset_signals(void)
     for (int number = 1; number < NSIG; number++) {
         signal(number, SIG_DFL); /* fails for SIGKILL and SIGSTOP, which need no reset */
     }
+    /* At a restart, systemd sends this to every process of the unit. The keeper's SIGTERM follows. */
+    signal(SIGINT, SIG_IGN);
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, NULL);
 }

@@ -34,9 +34,10 @@ struct yk_spawn_how {
  * other end likes. */
 #define YK_SPAWN_SERVER ((struct yk_spawn_how){.keep = -1, .children_max = 32})
 
-/* Starts `argv`; the program is searched in PATH, without a shell. All signals have their defaults
- * and none is blocked. There is no terminal, and no descriptor is open but the standard ones and
- * what `how` names. Waits for the forks, but not for exec. Gives 0 or an errno. */
+/* Starts `argv`; the program is searched in PATH, without a shell. SIGINT is ignored, the other
+ * signals have their defaults, and none is blocked. There is no terminal, and no descriptor is open
+ * but the standard ones and what `how` names. Waits for the forks, but not for exec. Gives 0 or an
+ * errno. */
 int yk_spawn(struct yk_spawned *spawned, const char *const argv[], const struct yk_spawn_how *how);
 
 /* Why the last command with `fenced` runs without a fence: an errno. 0: it has one, or

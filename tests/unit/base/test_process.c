@@ -561,6 +561,15 @@ START_TEST(a_given_input_is_read_by_the_command_alone)
 }
 END_TEST
 
+/* At a restart, systemd sends SIGINT to every process of the unit, before the agent can stop any. */
+START_TEST(a_restart_of_the_unit_ends_a_script_through_its_trap)
+{
+    start_script("trap 'exit 7' TERM; echo $$ >%s; while :; do sleep 0.05; done");
+    ck_assert_int_eq(kill(-(pid_t)strtol(written(), nullptr, 10), SIGINT), 0);
+    stop("status 7");
+}
+END_TEST
+
 START_TEST(signals_are_as_for_a_new_login)
 {
     sigset_t mask;
@@ -576,7 +585,7 @@ START_TEST(signals_are_as_for_a_new_login)
     start_script("while read -r name bits; do case $name in SigBlk:|SigIgn:) "
                  "all=\"$all$name $((0x$bits & 0x7fffffff)) \";; esac; done </proc/self/status; "
                  "echo $all >%s; exec sleep 1000");
-    ck_assert_str_eq(written(), "SigBlk: 0 SigIgn: 0\n");
+    ck_assert_str_eq(written(), "SigBlk: 0 SigIgn: 2\n"); /* SIGINT */
     sigprocmask(SIG_BLOCK, NULL, &mask);
     ck_assert(sigismember(&mask, SIGUSR2)); /* ours is as it was */
     stop("was killed by signal");
@@ -689,6 +698,7 @@ int main(void)
         a_process_has_null_for_input_and_a_pipe_for_both_outputs,
         it_has_the_same_where_ours_are_closed,
         a_given_input_is_read_by_the_command_alone,
+        a_restart_of_the_unit_ends_a_script_through_its_trap,
         signals_are_as_for_a_new_login,
         a_process_leads_a_group_of_its_own,
         arguments_are_not_seen_by_a_shell,
