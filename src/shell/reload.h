@@ -22,7 +22,8 @@ void yk_reload_fini(struct yk_reload *reload);
  * nothing changed, when the file or a key that it names cannot be used. */
 bool yk_reload(struct yk_reload *reload, struct yk_auth *auth);
 
-/* True when a new process would get the same driver settings, state file and signing key. */
+/* True when a new process would get the same state file, signing key and driver settings, apart
+ * from the selection of USB devices. */
 bool yk_reload_finds_same_driver(const struct yk_reload *reload, const struct yk_auth *auth);
 
 /* The hash of a browser screen's current link; NULL for other nodes. */

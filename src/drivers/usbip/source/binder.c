@@ -229,7 +229,7 @@ static enum yk_usbip_step next_to_return(struct yk_usbip_binder *binder, struct 
         return YK_USBIP_REST;
     }
     if (held && bound) {
-        return YK_USBIP_UNBIND;
+        return binder->on && item->lingers ? YK_USBIP_REST : YK_USBIP_UNBIND;
     }
     if (held && has_no_driver(item)) {
         bool stuck = item->seen.in_table && !is_removable(item);

@@ -83,6 +83,7 @@ struct yk_usbip_item {
     yk_time quiet_since;
     bool quiet;                 /* imported, without traffic and pairing for YK_USBIP_QUIET */
     bool abandoned;             /* its import is to be ended (importers.h) */
+    bool lingers;               /* a disk that is not selected waits for its port */
     uint32_t last_bound;        /* devnum of the last device that we bound here; 0: none */
     char use[YK_USBIP_USE_MAX]; /* why ACQUIRE left it to the host; "": it did not */
     yk_time recheck_at;         /* when ACQUIRE is tried again; 0: not scheduled */

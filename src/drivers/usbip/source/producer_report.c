@@ -44,14 +44,17 @@ struct yk_usbip_facts yk_usbip_producer_facts(const struct producer *self, const
 static void announce(struct producer *self, const struct yk_usbip_facts *facts)
 {
     char media[YK_FRAME_MAX] = "";
+    bool is_stopping = self->stage != YK_USBIP_OFFERING;
+    bool may_offer = self->binder.on && facts->host[0] != 0 && self->view.other_listener == 0;
 
-    if (self->stage != YK_USBIP_OFFERING) {
+    if (!is_stopping && may_offer) {
+        yk_usbip_media_text(media, facts, false);
+    }
+    if (is_stopping || (may_offer && self->has_lingering && media[0] == 0)) {
         /* A port keeps its imports if there are no media. */
         snprintf(media, sizeof media,
                  "{\"busids\":[],\"host\":\"%s\",\"%s\":%u,\"withdrawn\":true}", facts->host,
                  self->settings.encrypt ? "tls_port" : "port", self->settings.port);
-    } else if (self->binder.on && facts->host[0] != 0 && self->view.other_listener == 0) {
-        yk_usbip_media_text(media, facts, false);
     }
     if (strcmp(media, self->media) != 0) {
         memcpy(self->media, media, sizeof media);
