@@ -3,10 +3,11 @@
 import case
 from guest import Guest
 
-# It notes each write that has succeeded. The syncs keep commands in flight.
-SCRIPT = """exec 3>{path}
-n=0
-until [ -e /run/{name}.end ]; do
+# It notes each write that has succeeded, and continues after a restart. The syncs keep commands in flight.
+SCRIPT = """exec 3>>{path}
+n=$(wc -l </run/{name}.written)
+trap is_stopped=yes TERM
+until [ -e /run/{name}.end ] || [ "$is_stopped" ]; do
     n=$((n + 1))
     echo $n >&3 && echo $n >>/run/{name}.written
     [ $((n % 3)) != 0 ] || sync {path} || echo failed >>/run/{name}.written
@@ -20,8 +21,11 @@ class Writer:
         self.guest, self.name = guest, name
         guest.run(f"rm -f /run/{name}.*; touch /run/{name}.written")
         guest.write(f"/run/{name}.sh", SCRIPT.format(path=f"{folder}/{name}", name=name))
-        self.process = guest.spawn("writer.log", f"sh /run/{name}.sh")
+        self.start()
         self.check_goes_on("its start")
+
+    def start(self) -> None:
+        self.process = self.guest.spawn("writer.log", f"sh /run/{self.name}.sh")
 
     def written(self) -> list[str]:
         return self.guest.read(f"/run/{self.name}.written").split()

@@ -1,4 +1,4 @@
-"""A mounted disk loses nothing in switches, outages, restarts and crashes. YOKE_SEED chooses their order."""
+"""A mounted disk loses nothing in switches, outages, restarts, crashes and changes of its source. YOKE_SEED chooses their order."""
 
 import os
 import random
@@ -10,11 +10,23 @@ import node
 import usb
 from building import Building
 from guest import Guest
+from lab import wait_for
 from node import Node
 from numbered import Writer
 from usb_address import LEASE, with_addresses
 from usb_encrypted import ENCRYPTED, NEXT_KEY, identity_of, reload_keys
-from usb_port import KEYBOARD_ID, LONG_S, STICK_ID, expect_file, find_disk, paired, says, stick_port, unwritten_file
+from usb_port import (
+    KEYBOARD_ID,
+    LONG_S,
+    SERIAL_ID,
+    STICK_ID,
+    expect_file,
+    find_disk,
+    paired,
+    says,
+    stick_port,
+    unwritten_file,
+)
 
 SEED = int(os.environ.get("YOKE_SEED", "1"))
 OUTAGE_S = 36  # longer than the fixed timeout of the poll for removable media
@@ -103,6 +115,21 @@ class Scene:
         self.source.restart()
         self.port.start()
 
+    def select(self, *busids: str) -> None:
+        self.source.config["driver"]["busids"] = list(busids)
+        self.source.configure()
+        self.source.restart()
+
+    def add_and_remove_a_device(self) -> None:
+        for busids in ([STICK_ID, KEYBOARD_ID], [STICK_ID]):
+            self.select(*busids)
+            usb.wait_ports(self.port.guest, len(busids))
+
+    def remove_the_disk_and_add_it_again(self) -> None:
+        self.select(KEYBOARD_ID)
+        wait_keeps(self.port)
+        self.select(STICK_ID)
+
     def crash_port(self) -> None:
         self.port.kill()
         self.port.start()
@@ -128,6 +155,8 @@ def check_no_line_is_lost(building: Building, file_system: str, **driver: bool) 
         scene.restart_port,
         scene.restart_source,
         scene.restart_both,
+        scene.add_and_remove_a_device,
+        scene.remove_the_disk_and_add_it_again,
         scene.crash_port,
         scene.crash_source,
     ]
@@ -157,6 +186,56 @@ def test_no_line_is_lost_on_fat_encrypted(building: Building) -> None:
     check_no_line_is_lost(building, "vfat", **ENCRYPTED)
 
 
+def test_a_disk_that_leaves_the_list_waits_until_it_is_free(building: Building) -> None:
+    """The only selected device is not plugged in, so the source has nothing else to announce."""
+    scene = Scene(building, "ext4", **ENCRYPTED)
+    scene.select("1-9")
+    wait_keeps(scene.port)
+    time.sleep(OUTAGE_S + 5)  # longer than a source waits for any other importer
+    for one in (scene.source, scene.port):
+        one.restart()
+        says(scene.source, "1-9: not plugged in")
+        wait_keeps(scene.port)
+        scene.writer.check_goes_on(f"a restart of {one.id}")
+    why = scene.other.yoke("why seat").out
+    case.true(IN_USE in why, why)
+    scene.writer.end()
+    wait_for("the source's host has the stick back", lambda: usb.driver_of(building.desk, STICK_ID) == "usb", LONG_S)
+    scene.writer.check_stored(building.desk)
+    case.true("may be lost" not in scene.source.log(), "the source has cut nothing off")
+    scene.port.guest.run("umount /mnt")
+
+
+def test_a_disk_that_leaves_the_list_is_cut_off_at_a_stock_client(building: Building) -> None:
+    desk, attic = building.desk, building.attic
+    devices = usb.export(building, STICK_ID, KEYBOARD_ID).start()
+    devices.wait_state("active")
+    for busid in (STICK_ID, KEYBOARD_ID):
+        attic.wait_for("attach by hand", f"usbip attach -r {desk.address} -b {busid}")
+    usb.wait_ports(attic, 2)
+    devices.kill()  # a restart would be a stop, since no port has the disk
+    devices.config["driver"]["busids"] = [SERIAL_ID]
+    devices.configure()
+    devices.start()
+    usb.wait_ports(attic, 0)
+    steps = [f"{KEYBOARD_ID}: unbound", f"{STICK_ID}: still imported, so unwritten", f"{STICK_ID}: unbound"]
+    devices.wait_log(steps[-1])
+    log = devices.log()
+    case.equal(sorted(steps, key=log.index), steps, "the order in the source's log")
+
+
+def test_a_new_key_ends_the_import_of_a_disk_that_has_left_the_list(building: Building) -> None:
+    scene = Scene(building, "ext4", **ENCRYPTED)
+    scene.select(KEYBOARD_ID)
+    wait_keeps(scene.port)
+    scene.source.kill()
+    building.desk.write(node.KEY_FILE, NEXT_KEY)
+    scene.source.start().wait_log(f"{STICK_ID}: {ENDING}: it began with another site key")
+    usb.wait_ports(scene.port.guest, 0)
+    scene.writer.end()
+    scene.port.guest.run("umount /mnt")
+
+
 def sysfs_folder(guest: Guest) -> str:
     return find_disk(guest).replace("/dev", "/sys/block")
 
@@ -184,6 +263,52 @@ def test_an_idle_disk_outlasts_an_outage_with_and_without_a_mount(building: Buil
     case.true("reattaching" not in seat.log(), "it is still the first import")
 
 
+def scan_in_an_outage(building: Building, options: str, meanwhile: str = ":") -> Node:
+    """Opens the mounted stick as vgs and blkid do. Returns the port."""
+    desk, screen = building.desk, building.screen
+    desk.format_stick()
+    _, seat = paired(building, STICK_ID, **ENCRYPTED)
+    mount(building, screen)
+    folder = sysfs_folder(screen)
+    screen.run(f"echo kept >/mnt/file; sync; mount -o remount,{options} /mnt")
+    screen.wait_for("it is not polled", f"grep -x 0 {folder}/events_poll_msecs")
+    desk.cable(False)
+    scan = screen.spawn(
+        "scan.log", f"sh -c 'dd if={find_disk(screen)} of=/dev/null count=1 & sleep 5; {meanwhile}; wait'"
+    )
+    wait_timeout(screen, folder)
+    desk.cable(True)
+    screen.wait_for("the scan has ended", f"! kill -0 {scan}", LONG_S)
+    return seat
+
+
+def expect_replaced(building: Building, seat: Node) -> None:
+    seat.wait_log("has a disk that no longer answers")
+    seat.wait_me("has it again", lambda me: me["state"] == "active" and "usb-not-flushed" in me["faults"], LONG_S)
+    building.screen.run("umount /mnt")
+    mount(building, building.screen)
+    case.equal(building.screen.run("cat /mnt/file; umount /mnt"), "kept\n", "the file after the new import")
+
+
+def test_a_scan_in_an_outage_that_kills_a_mount_is_reported(building: Building) -> None:
+    expect_replaced(building, scan_in_an_outage(building, "rw", "seq 9000 >/mnt/lost; sync"))
+
+
+def test_a_scan_in_an_outage_also_ends_an_idle_mount_that_is_writable(building: Building) -> None:
+    """The port cannot tell it from one whose unwritten files the kernel has discarded."""
+    expect_replaced(building, scan_in_an_outage(building, "rw"))
+
+
+def test_a_read_only_mount_outlasts_a_scan_in_an_outage(building: Building) -> None:
+    screen = building.screen
+    seat = scan_in_an_outage(building, "ro")
+    screen.wait_for("the file is read", "dd if=/mnt/file bs=4096 iflag=direct | grep -x kept", LONG_S)
+    screen.run("umount /mnt")
+    screen.wait_for("the port has examined it", f"grep -x -- -1 {sysfs_folder(screen)}/events_poll_msecs")
+    case.equal(seat.wait_state("active", LONG_S)["faults"], [], "the faults")
+    case.true("reattaching" not in seat.log(), "it is still the first import")
+
+
 def test_a_disk_that_has_failed_is_reported_and_replaced(building: Building) -> None:
     """The test withholds the settings, so that a timeout breaks the disk."""
     screen = building.screen
@@ -198,11 +323,7 @@ def test_a_disk_that_has_failed_is_reported_and_replaced(building: Building) -> 
     screen.spawn("reader.log", "dd if=/mnt/file of=/dev/null bs=4096 iflag=direct")
     wait_timeout(screen, folder)
     screen.open_ports()
-    seat.wait_log("has a disk that no longer answers")
-    seat.wait_me("has it again", lambda me: me["state"] == "active" and "usb-not-flushed" in me["faults"], LONG_S)
-    screen.run("umount /mnt")
-    mount(building, screen)
-    case.equal(screen.run("cat /mnt/file; umount /mnt"), "kept\n", "the file after the new import")
+    expect_replaced(building, seat)
 
 
 def test_the_keyboard_leaves_and_returns_while_both_ports_name_the_disk(building: Building) -> None:

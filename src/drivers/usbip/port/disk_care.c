@@ -17,7 +17,7 @@ static constexpr size_t SECTOR_MAX = 4096;
 struct care {
     const char *busid;
     const struct yk_usbip_blocks *blocks;
-    bool is_mounted;
+    struct yk_usbip_disk_state before, now;
     const struct yk_usbip_paths *paths;
 };
 
@@ -31,9 +31,10 @@ static uint64_t count_timeouts(const char *name, const struct yk_usbip_paths *pa
 }
 
 struct yk_usbip_disk_state yk_usbip_disk_state(const struct yk_usbip_blocks *blocks,
-                                               bool is_mounted, const struct yk_usbip_paths *paths)
+                                               enum yk_usbip_disk_use use,
+                                               const struct yk_usbip_paths *paths)
 {
-    struct yk_usbip_disk_state state = {.count = blocks->own_count, .is_mounted = is_mounted};
+    struct yk_usbip_disk_state state = {.count = blocks->own_count, .use = use};
 
     for (size_t i = 0; i < blocks->own_count; i++) {
         state.timeouts += count_timeouts(blocks->items[i].name, paths);
@@ -43,7 +44,7 @@ struct yk_usbip_disk_state yk_usbip_disk_state(const struct yk_usbip_blocks *blo
 
 bool yk_usbip_disk_state_equal(struct yk_usbip_disk_state a, struct yk_usbip_disk_state b)
 {
-    return a.count == b.count && a.timeouts == b.timeouts && a.is_mounted == b.is_mounted;
+    return a.count == b.count && a.timeouts == b.timeouts && a.use == b.use;
 }
 
 /* Linux takes a removable disk that does not answer for an empty card reader, and reads nothing. A
@@ -76,6 +77,16 @@ static bool has_failed(const char *name, const struct yk_usbip_paths *paths)
     return is_mute(fd);
 }
 
+static bool may_have_lost_files(const struct care *care, const char *name)
+{
+    char removable[8];
+
+    (void)yk_sysfs_line(removable, sizeof removable, "%s/class/block/%s/removable",
+                        care->paths->sys, name);
+    return removable[0] == '1' && care->before.use == YK_USBIP_DISK_WRITABLE &&
+           care->now.timeouts > care->before.timeouts;
+}
+
 /* The quirk's file takes the device's lock, which a reset holds. */
 static struct yk_usbip_finding run(const void *context)
 {
@@ -89,9 +100,12 @@ static struct yk_usbip_finding run(const void *context)
         const char *name = care->blocks->items[i].name;
 
         (void)yk_sysfs_write(timeout, "%s/class/block/%s/device/timeout", care->paths->sys, name);
-        (void)yk_sysfs_write(care->is_mounted ? "0" : "-1", "%s/class/block/%s/events_poll_msecs",
-                             care->paths->sys, name); /* -1 is the host's default */
-        if (count_timeouts(name, care->paths) > 0 && has_failed(name, care->paths)) {
+        (void)yk_sysfs_write(care->now.use == YK_USBIP_DISK_UNMOUNTED ? "-1" : "0",
+                             "%s/class/block/%s/events_poll_msecs", care->paths->sys,
+                             name); /* -1 is the host's default */
+        /* The read comes first: it waits for the network, so the flush can save what is left. */
+        if (count_timeouts(name, care->paths) > 0 &&
+            (has_failed(name, care->paths) || may_have_lost_files(care, name))) {
             finding.error = EIO;
         }
     }
@@ -99,7 +113,8 @@ static struct yk_usbip_finding run(const void *context)
 }
 
 int yk_usbip_disk_care_start(const char *busid, const struct yk_usbip_blocks *blocks,
-                             bool is_mounted, const struct yk_usbip_paths *paths)
+                             struct yk_usbip_disk_state before, struct yk_usbip_disk_state now,
+                             const struct yk_usbip_paths *paths)
 {
-    return yk_usbip_errand_start(run, &(struct care){busid, blocks, is_mounted, paths});
+    return yk_usbip_errand_start(run, &(struct care){busid, blocks, before, now, paths});
 }

@@ -3,22 +3,21 @@
  * makes later writes fail. The kernel refuses that while a file is open for writing. */
 #pragma once
 
-#include "drivers/usbip/places.h"
+#include "drivers/usbip/mounts.h"
 #include "drivers/usbip/port/errand.h"
 
 enum yk_usbip_flush_mode {
-    YK_USBIP_FLUSH_IF_UNMOUNTED, /* any mount counts as a use, so nothing is sealed */
     YK_USBIP_FLUSH_IF_FREE,
     YK_USBIP_FLUSH_ANYWAY /* the disk will go even if it is in use */
 };
 
-/* Starts an errand that does so for the device at a local bus ID. It ends with EBUSY, and seals nothing that stays,
- * while a disk is in use: it has a file open for writing, a mount that cannot be
+/* Starts an errand that does so for a device's `blocks`. It ends with EBUSY, and seals nothing that
+ * stays, while a disk is in use: it has a file open for writing, a mount that cannot be
  * reached or that also uses another device, or another claim, such as swap.
  *
  * `in_use` is that of the previous finding. If the device has a disk, sets `mount` to one of its
  * mount points, escaped, or to "". Returns -1 and errno on failure, and -1 with errno 0 when there
  * is nothing to flush. */
-int yk_usbip_flush_start(const char *busid, const struct yk_usbip_paths *paths,
+int yk_usbip_flush_start(const struct yk_usbip_blocks *blocks, const struct yk_usbip_paths *paths,
                          enum yk_usbip_flush_mode mode, const char *in_use,
                          char mount[YK_USBIP_MOUNT_TEXT_MAX]);

@@ -16,8 +16,6 @@ yk_usbip_fail_device(struct yk_usbip_reconciler *reconciler, const struct yk_usb
 struct yk_usbip_device *yk_usbip_find_device(struct yk_usbip_reconciler *reconciler,
                                              const struct yk_usbip_target *target);
 bool yk_usbip_has_failed_device(const struct yk_usbip_reconciler *reconciler);
-bool yk_usbip_is_wanted(const struct yk_usbip_reconciler *reconciler,
-                        const struct yk_usbip_entry *entry);
 /* True for an import from the paired source. */
 bool yk_usbip_is_paired_with(const struct yk_usbip_reconciler *reconciler,
                              const struct yk_usbip_entry *entry);

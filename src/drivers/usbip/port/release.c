@@ -51,9 +51,7 @@ static enum yk_usbip_flush_mode choose_flush(const struct yk_usbip_reconciler *r
         reconciler->wanted.is_withdrawn) {
         return YK_USBIP_FLUSH_ANYWAY;
     }
-    return reconciler->goal == YK_USBIP_TO_RELEASE && yk_usbip_is_paired_with(reconciler, entry)
-               ? YK_USBIP_FLUSH_IF_UNMOUNTED
-               : YK_USBIP_FLUSH_IF_FREE;
+    return YK_USBIP_FLUSH_IF_FREE;
 }
 
 static void release(struct yk_usbip_reconciler *reconciler, struct yk_usbip_entry *entry,
