@@ -400,7 +400,7 @@ STAGES = [
     Stage(
         "usb-page",
         "tests/booted/usb/run {tests}",
-        "lab",
+        "deb lab",
         f"{CODE} {INSTALLED} tests/booted/usb/* tests/lab/* tests/lib/* docs/devices/usb.md",
         long=True,
         needs="deb",

@@ -20,12 +20,15 @@ WantedBy=multi-user.target
 """
 NETWORK = "[Match]\nType=ether\n[Network]\nAddress={}/24\nGateway=10.77.0.254\nLinkLocalAddressing=no\n"
 MODULES = "modules.* kernel/drivers/usb kernel/fs/configfs kernel/fs/autofs"  # the initramfs loads the others
+UPGRADE = "srv/upgrade.deb"
 STICKS = {"A1": "1", "B2": "2"}  # serial number: socket
 
 
-def make_root(root):
+def make_root(root, packages):
+    """`packages` is the folder whose package the manual installs. UPGRADE has that of this build."""
     case.need_root()
-    machine.prepare(root, BUILD / "deb", "systemd-sysv", "udev", "kmod", "dbus", pattern="yoke_*.deb")
+    machine.prepare(root, packages, "systemd-sysv", "udev", "kmod", "dbus", pattern="yoke_*.deb")
+    shutil.copy(*(BUILD / "deb").glob("yoke_*.deb"), root / UPGRADE)
     shutil.copy(ROOT / "tests/lab/guest-serve", root / "usr/local/bin")
     (root / "etc/systemd/system/shell.service").write_text(SHELL_UNIT)
     (root / "etc/systemd/journald.conf").write_text("[Journal]\nForwardToConsole=yes\n")

@@ -5,6 +5,7 @@ import manual
 from case import equal, true
 from debian_guest import STICKS, DebianGuest, make_root
 from guest import BOOT_LIMIT_S
+from lab import BUILD
 
 PAGE = "docs/devices/usb.md"
 NAME = "usb-QEMU_QEMU_USB_SERIAL_{}-if00-port0"
@@ -18,8 +19,8 @@ WantedBy=multi-user.target
 """
 
 
-def install(lab, attic_kernel, server_kernel):
-    root = make_root(lab.dir / "debian")
+def install(lab, attic_kernel, server_kernel, packages=BUILD / "deb"):
+    root = make_root(lab.dir / "debian", packages)
     computers = (
         DebianGuest(lab, root, "attic", "10.77.0.1", attic_kernel),
         DebianGuest(lab, root, "server", "10.77.0.2", server_kernel),
