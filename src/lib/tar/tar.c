@@ -5,8 +5,12 @@
 #include <locale.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/module.h"
+
+/* A later date needs a pax header, and the pages expect none before a backup's first member. */
+constexpr int64_t LATEST_S = INT32_MAX - 1;
 
 static size_t write_header(char out[YK_TAR_HEADER_MAX], struct yk_tar_member member, int64_t time_s)
 {
@@ -23,7 +27,7 @@ static size_t write_header(char out[YK_TAR_HEADER_MAX], struct yk_tar_member mem
     archive_entry_set_pathname(entry, member.path);
     archive_entry_set_size(entry, member.size);
     archive_entry_set_mode(entry, AE_IFREG | 0600);
-    archive_entry_set_mtime(entry, (time_t)time_s, 0);
+    archive_entry_set_mtime(entry, (time_t)MIN(time_s, LATEST_S), 0);
     if (archive_write_set_format_pax_restricted(tar) != ARCHIVE_OK ||
         archive_write_set_bytes_per_block(tar, 0) != ARCHIVE_OK ||
         archive_write_open_memory(tar, out, YK_TAR_HEADER_MAX, &size) != ARCHIVE_OK ||

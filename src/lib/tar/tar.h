@@ -21,7 +21,7 @@ struct yk_tar_member {
 enum yk_tar_file { YK_TAR_WHOLE, YK_TAR_CUT, YK_TAR_OTHER };
 
 struct yk_tar_table {
-    /* Returns the size of the header. Aborts without memory. */
+    /* Returns the size of the header. Dates end at 2038-01-19. Aborts without memory. */
     size_t (*write_header)(char out[YK_TAR_HEADER_MAX], struct yk_tar_member member,
                            int64_t time_s);
     /* Sets size and offset of those `members` that the file has. It unpacks nothing. YK_TAR_CUT is
