@@ -75,8 +75,8 @@ soak: screen ## test: run random simulations, fuzzers and slow tests [MINUTES=60
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(SIM) $(BUILD)/tests/verdict $(BUILD)/tests/preload/heap.so
 	$(Q)tests/soak $(or $(MINUTES),60)
 
-browser: ## test: test the web UI and the monitoring page in Chromium
-	$(Q)tools/deps browser
+browser: ## test: test the web UI and the monitoring page in Chromium, and one journey also in Firefox and WebKitGTK
+	$(Q)tools/deps browser engines
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(BUILD)/yoke-preview $(BUILD)/tests/flood $(BUILD)/browser/node_modules $(TEST_PRELOADS)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/browser/run $(TESTS)
 

@@ -220,7 +220,7 @@ STAGES = [
     Stage(
         "browser",
         "make browser TESTS='{tests}'",
-        "browser",
+        "browser engines",
         BROWSER,
         **suite("tests/browser"),
         nice=0,
