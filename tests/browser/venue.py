@@ -178,14 +178,16 @@ class Person(Browser):
         misses = []
         while len(misses) < PRESS_ATTEMPTS:
             start = self.wait(f"{what}, usable", lambda: self.run(FIND_TO_PRESS, what, bool(to)))
-            end = self.find(to) if to else start
-            for kind, place in (("Pressed", start), *([("Moved", end)] if to else []), ("Released", end)):
-                self.devtools("Input.dispatchMouseEvent", type=f"mouse{kind}", button="left", clickCount=nth, modifiers=8 * shift, **place)
+            self.use_mouse(start, to and self.find(to), shift, nth)
             miss, = self.wait("the result of the press", lambda: self.run("return [window.endPress?.() ?? null]"))
             if miss is None or (nth > 1 and miss == "no element"):  # the press guard stops a second half
                 return
             misses.append(miss)
         raise Failure(f"{what} did not get the click; the attempts went to: {misses}")
+
+    def use_mouse(self, start, end, shift, nth):
+        for kind, place in (("Pressed", start), *([("Moved", end)] if end else []), ("Released", end or start)):
+            self.devtools("Input.dispatchMouseEvent", type=f"mouse{kind}", button="left", clickCount=nth, modifiers=8 * shift, **place)
 
     def activate(self, what):
         """Finds and clicks in one step, for a control that a notice or a late response can move at any time."""

@@ -12,6 +12,7 @@ import contextlib
 import ctypes
 import json
 import os
+import pathlib
 import re
 import socket
 
@@ -23,6 +24,7 @@ from page_servers import family
 
 WIDTH, HEIGHT = 640, 360
 PNG_FORMAT_RGB = 2
+WINDOW = str(pathlib.Path(__file__).with_name("webkit_window.py"))
 
 
 def start_display(host, width, height, *options):
@@ -125,6 +127,7 @@ MARIONETTE_COMMANDS = {
     "GET /window": ("GetWindowHandle", {}),
     "POST /window": ("SwitchToWindow", {}),
     "POST /window/new": ("NewWindow", {}),
+    "POST /frame": ("SwitchToFrame", {}),
 }
 FIREFOX_PREFERENCES = {
     "marionette.port": 0,
@@ -139,9 +142,13 @@ class Firefox(Viewer):
     flags = ("--headless",)
     preferences = FIREFOX_PREFERENCES
 
-    def __init__(self, lab, host, env=None):
+    def __init__(self, lab, host, env=None, downloads=None):
         case.need_program("firefox-esr")
         self.host = host
+        if downloads:
+            downloads.mkdir()
+            saving = {"browser.download.folderList": 2, "browser.download.dir": str(downloads)}
+            self.preferences = self.preferences | saving
         profile = lab.dir / f"firefox-{len(lab.processes)}"
         profile.mkdir()
         (profile / "user.js").write_text(
@@ -188,24 +195,34 @@ class Firefox(Viewer):
         return result.get("value", result)
 
     def command(self, method, path, body=None):
+        if typing := re.fullmatch("/element/(.+)/value", path):
+            return self.call("WebDriver:ElementSendKeys", id=typing[1], **body)
         name, defaults = MARIONETTE_COMMANDS[f"{method} {path}"]
         return self.call(f"WebDriver:{name}", **defaults, **(body or {}))
 
 
 class WebKit(Viewer):
-    """WebKitGTK's MiniBrowser on an X server of its own. It has Safari's engine, but plays with GStreamer."""
+    """WebKitGTK's MiniBrowser on an X server of its own. It has Safari's engine, but plays with GStreamer.
+
+    With a folder for `downloads`, webkit_window.py takes MiniBrowser's place."""
 
     port = 4444
+    display_size = (800, 600)
 
-    def __init__(self, lab: Lab, host: Host) -> None:
+    def __init__(self, lab: Lab, host: Host, downloads: pathlib.Path | None = None) -> None:
         for program in ("WebKitWebDriver", "Xvfb"):
             case.need_program(program)
+        wanted: dict[str, object] = {"proxy": {"proxyType": "direct"}, "acceptInsecureCerts": True}
+        if downloads:
+            downloads.mkdir()
+            wanted["webkitgtk:browserOptions"] = {"binary": "/usr/bin/python3", "args": [WINDOW, str(downloads)]}
         self.host, self.connection, self.session = host, None, None
+        self.display = start_display(host, *self.display_size, "-nolisten", "unix")
         self.driver = host.spawn(
             f"webkit-{host.name}",
             ["WebKitWebDriver", f"--port={self.port}"],
             {
-                "DISPLAY": start_display(host, 800, 600),
+                "DISPLAY": self.display,
                 "HOME": str(lab.dir),
                 "DBUS_SESSION_BUS_ADDRESS": "disabled:",
                 "NO_AT_BRIDGE": "1",
@@ -213,6 +230,4 @@ class WebKit(Viewer):
             },
         )
         self.driver.wait_until("WebKitWebDriver listens", lambda: host.run(["ss", "-Hltn", f"sport = {self.port}"]))
-        self.session = self.command("POST", "", {"capabilities": {"alwaysMatch": {"proxy": {"proxyType": "direct"}}}})[
-            "sessionId"
-        ]
+        self.session = self.command("POST", "", {"capabilities": {"alwaysMatch": wanted}})["sessionId"]

@@ -205,9 +205,7 @@ def has_export_of(database, name):
 
 class Firefox(viewer.Firefox):
     def __init__(self, lab, host, folder):
-        self.preferences = self.preferences | {"browser.download.folderList": 2, "browser.download.dir": str(folder)}
-        folder.mkdir()
-        super().__init__(lab, host)
+        super().__init__(lab, host, downloads=folder)
         self.size(1200, 900)
 
     def click(self, selector):
