@@ -1,6 +1,5 @@
 """Small Debian systems, made for tests."""
 
-import os
 import platform
 import subprocess
 
@@ -19,7 +18,9 @@ def host_apt_options() -> list[str]:
 def mmdebstrap(root, variant, *options, release=HOST_RELEASE):
     """The command that makes one in the folder `root`, with packages from where this machine gets its own or from
     YOKE_MIRROR."""
-    mirror, suite = os.environ.get("YOKE_MIRROR"), RELEASES.get(release, release)
+    suite = RELEASES.get(release, release)
+    # A shell adds the mirror, because its URL may have a password, and callers print a command that has failed.
+    with_mirror = ["sh", "-c", f'exec "$@" ${{YOKE_MIRROR:+"deb $YOKE_MIRROR {suite} main"}}', "sh"]
     # The root is thrown away, so dpkg need not wait for the disk.
-    return ["mmdebstrap", "--quiet", f"--variant={variant}", "--dpkgopt=force-unsafe-io", *options, suite, str(root),
-            *([f"deb {mirror} {suite} main"] if mirror else [])]
+    return [*with_mirror, "mmdebstrap", "--quiet", f"--variant={variant}", "--dpkgopt=force-unsafe-io", *options,
+            suite, str(root)]

@@ -4,6 +4,7 @@ import os
 import pathlib
 import re
 import shutil
+import socket
 import subprocess
 import tempfile
 import unittest
@@ -115,6 +116,24 @@ class Compiler(unittest.TestCase):
         done = self.make_agent()
         self.expect_refusal(done, f"from {self.env['YOKE_MIRROR']} ")
         self.assertIn("is not signed", done.stderr)
+
+    def test_the_password_of_a_mirror_is_not_printed(self):
+        """The mirror's port is bound, so that it refuses the connection."""
+        port = self.enterContext(socket.socket())
+        port.bind(("127.0.0.1", 0))
+        place = "{}:{}/debian".format(*port.getsockname())
+        (self.folder / "apt.conf").write_text('Acquire::Retries "0"; Acquire::http::Proxy::127.0.0.1 "DIRECT";')
+        self.env |= {"YOKE_MIRROR": f"http://ci:s3cret@{place}", "APT_CONFIG": f"{self.folder}/apt.conf"}
+        done = self.make_agent()
+        self.expect_refusal(done, f"from http://{place} ")
+        self.assertNotIn("s3cret", done.stderr)
+
+        (self.folder / "bin/mmdebstrap").write_text(f'#!/bin/sh\necho "$@" >{self.folder}/arguments; exit 1\n')
+        (self.folder / "bin/mmdebstrap").chmod(0o755)
+        done = self.call("tests/lab/fetch-kernel", "12", self.folder / "kernel")
+        self.assertIn(f" deb {self.env['YOKE_MIRROR']} bookworm main\n", (self.folder / "arguments").read_text())
+        self.assertIn("cannot fetch the kernel", done.stderr)
+        self.assertNotIn("s3cret", done.stderr)
 
     def test_debian_gets_a_compiler_that_builds_for_its_own_libraries(self):
         """The host's apt prefers its own release, as one does that also lists a later one."""
