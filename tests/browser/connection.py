@@ -16,6 +16,19 @@ def terrace(lab):
     return venue
 
 
+def test_a_sign_in_link_opens_as_other_programs_pass_it_on(lab):
+    venue = Venue(lab, {}, [])
+    link = venue.control.link("Anna", "staff", None)
+    with Person(lab, venue.control.host) as anna:
+        anna.devtools("Security.setIgnoreCertificateErrors", ignore=True)
+        for url in (*(link + ending for ending in ("?t=1700000000", "&t=1", "#qr", "%23qr", "/")), link.replace("#", "%23")):
+            anna.open("about:blank")
+            anna.devtools("Network.clearBrowserCookies")
+            anna.open(url)
+            anna.wait_status("live")
+            equal(anna.run("return location.href"), link.partition("#")[0], f"the address after {url}")
+
+
 def test_the_page_outlasts_its_server_and_a_night(lab):
     venue = terrace(lab)
     with venue.page(is_full=True) as anna:

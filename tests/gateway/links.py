@@ -1,6 +1,7 @@
-"""Tickets, and links that have their code in the path."""
+"""Tickets, and the forms in which a link can arrive."""
 
 import case
+import embedding
 import viewer
 from gateway import Gateway
 from patio import Patio, in_all_browsers, in_browsers, wait_moving
@@ -37,6 +38,13 @@ def test_a_ticket_opens_one_stream(lab):
     case.equal(stale.request("stream").status, 410, "a ticket from before a restart")
 
 
+def test_a_ticket_may_have_more_after_its_code(lab):
+    screen, tablet = Gateway(lab.host("box")).screen("patio"), lab.host("tablet")
+    for ending in ("?t=1700000000", "&t=1", "#qr", "%23qr", "%3E", "/", ")."):
+        case.equal(stream_status(tablet, screen.link, screen.code + ending), 200, ending)
+        case.equal(stream_status(tablet, screen.link, screen.code[:-1] + ending), 404, f"a short code with {ending}")
+
+
 def test_damaged_tickets_are_refused(lab):
     screen, tablet = Gateway(lab.host("box")).screen("patio"), lab.host("tablet")
     for name, damage in {
@@ -65,6 +73,8 @@ def test_a_code_in_the_path_is_only_redirected(lab):
             b"\0\0\0D\0\0\0\2\0\0\0\0",
             "what a page of 0.10.0 gets",
         )
+        response = request(tablet, screen, f"/%23{code}")
+        case.equal((response.status, response.getheader("Location")), (301, f"./#{code}"), "an escaped #")
     case.equal(reader.report(), 200, "the open page keeps the screen")
 
 
@@ -75,6 +85,44 @@ def a_stored_link_plays(patio, tablet):
     tablet.open(patio.screen.stored_link)
     wait_moving(tablet, "red")
     case.equal(tablet.run("return location.href"), patio.screen.link, "the address")
+
+
+@in_all_browsers
+def a_link_opens_as_other_programs_pass_it_on(patio, tablet):
+    link = patio.screen.link
+    escaped = link.replace("#", "%23")
+    endings = ("?t=1700000000", "#qr", "?utm_source=" + "x" * 200)
+    for url in (escaped, f"{escaped}?t=1", link.replace("#", "?t=1#"), *(link + ending for ending in endings)):
+        tablet.open("about:blank")
+        tablet.open(url)
+        tablet.wait(f"a result for {url}", lambda: tablet.run("return document.body.dataset.state") != "connecting")
+        case.equal(tablet.run("return document.body.dataset.state"), "connected", url)
+
+
+@in_all_browsers
+def a_link_without_its_code_is_incomplete(patio, tablet):
+    link = patio.screen.link
+    home = link.partition("#")[0]
+    for url, words in (
+        *((url, "is incomplete") for url in (home, f"{home}#", f"{home}?t=1#qr", link[:-1], f"{home}%23")),
+        (f"{home}#{'z' * 16}", "no longer valid"),
+    ):
+        tablet.open("about:blank")
+        tablet.open(url)
+        tablet.wait_state("unknown-link")
+        case.true(words in tablet.text("#notice"), f"{url} gives {tablet.text('#notice')!r}")
+
+
+@in_browsers(viewer.Chromium)
+def a_player_that_includes_node_js_plays(patio, tablet):
+    tablet.devtools("Page.addScriptToEvaluateOnNewDocument", source="window.module = {exports: (window.exports = {})}")
+    patio.film("red")
+    patio.watch(tablet, "red")
+
+
+@in_all_browsers
+def another_origin_cannot_embed_a_screen(patio, tablet):
+    embedding.expect_refusal(tablet, patio.screen.host, patio.screen.link)
 
 
 @in_browsers(viewer.Chromium, viewer.WebKit)

@@ -1,5 +1,5 @@
 // From TweetNaCl, which src/page/page.mk puts before the scripts of a browser screen.
-declare const nacl: {
+interface Nacl {
   box: {
     nonceLength: number;
     publicKeyLength: number;
@@ -8,4 +8,5 @@ declare const nacl: {
     after(message: Uint8Array, nonce: Uint8Array, key: Uint8Array): Uint8Array;
     open: { after(box: Uint8Array, nonce: Uint8Array, key: Uint8Array): Uint8Array | null };
   };
-};
+}
+declare const module: { exports: Nacl };

@@ -4,6 +4,7 @@
 #include "http/internal.h"
 
 #define SCHEME "http://"
+#define ESCAPED_FRAGMENT "/%23"
 #define STEADY_STEP (32 * 1024) /* bytes that restart the time limit of a steady body */
 
 struct search {
@@ -116,6 +117,23 @@ static void begin_stream(struct connection *connection)
 
 /* ---- any content */
 
+/* Some mail filters and QR scanners escape a link's "#", so that its fragment arrives as the path.
+ * Only a relative target stays below a proxy's prefix, and only if the path has no second slash. */
+static bool has_escaped_fragment(const char *path)
+{
+    return strncmp(path, ESCAPED_FRAGMENT, strlen(ESCAPED_FRAGMENT)) == 0 &&
+           strrchr(path, '/') == path;
+}
+
+static void redirect_to_fragment(struct yk_http_request *request)
+{
+    char target[256];
+
+    snprintf(target, sizeof target, "./#%s", request->path + strlen(ESCAPED_FRAGMENT));
+    response_answer(request, MHD_HTTP_MOVED_PERMANENTLY, "text/plain", "",
+                    (const char *const[]){"Location", target});
+}
+
 /* Answers a whole request, or leaves it waiting. Returns a document, which stays the server's. */
 static struct MHD_Response *route(struct connection *connection)
 {
@@ -145,6 +163,8 @@ static struct MHD_Response *route(struct connection *connection)
     if (content->authority != NULL && is_reading(request) &&
         strcmp(request->path, YK_HTTP_AUTHORITY_PATH) == 0) {
         response_answer(request, MHD_HTTP_OK, YK_HTTP_AUTHORITY_TYPE, content->authority, NULL);
+    } else if (is_reading(request) && has_escaped_fragment(request->path)) {
+        redirect_to_fragment(request);
     } else if (content->call != NULL) {
         content->call(content->owner, request);
     } else if (content->stream_path != NULL && strcmp(request->path, content->stream_path) == 0) {

@@ -32,7 +32,7 @@ async function useToken(token) {
 
 // Returns whether the address was a link. Its token does not stay in the address.
 function followLink() {
-  const token = new URLSearchParams(location.hash.slice(1)).get("token");
+  const token = new URLSearchParams(location.hash.slice(1)).get("token")?.split(/[/?#]/)[0]; // a kiosk may append to it
   if (token) {
     history.replaceState(null, "", location.pathname + location.search);
     useToken(token);

@@ -10,12 +10,15 @@ const HEADER_SIZE = 12;
 const SILENCE_MS = 4000; // the gateway sends a record twice a second
 const RETRY_MS = 1000;
 const TURN_MS = 100;
+const CODE_LENGTH = 16;
 
 /** @type {Record<number, [PageState, string]>} by HTTP status */
 const REFUSALS = {
   404: [
     "unknown-link",
-    "This link is no longer valid, or its screen is offline. Check the address, or ask for a new link.",
+    location.hash.slice(1).length < CODE_LENGTH
+      ? `This link is incomplete. Open the whole link, which ends with # and ${CODE_LENGTH} letters and digits.`
+      : "This link is no longer valid, or its screen is offline. Check the address, or ask for a new link.",
   ],
   409: ["replaced", "Another browser shows this screen now. Tap or press OK to show it here."],
   429: ["unknown-link", "Too many wrong links were tried. This page tries again by itself."],

@@ -1,5 +1,10 @@
 // Hides the link and the records from those who only listen (gateway/ticket.h).
 
+const TYPED_CODE_MAX = 63; // bytes
+
+// TweetNaCl exports itself to `module` where that exists, as in players that include Node.js.
+/** @type {Nacl} */
+const nacl = Reflect.get(self, "nacl") || module.exports;
 const pageKeys = nacl.box.keyPair();
 /** @type {Uint8Array} */
 let sharedKey = new Uint8Array(0);
@@ -17,7 +22,7 @@ async function renewTicket(options) {
   }
   const offer = new Uint8Array(await response.arrayBuffer());
   const nonce = offer.subarray(nacl.box.publicKeyLength);
-  const code = new TextEncoder().encode(location.hash.slice(1).split("/")[0]);
+  const code = new TextEncoder().encode(location.hash.slice(1)).subarray(0, TYPED_CODE_MAX);
 
   sharedKey = nacl.box.before(offer.subarray(0, nacl.box.publicKeyLength), pageKeys.secretKey);
   ticket = toHex(joinBytes([pageKeys.publicKey, nonce, nacl.box.after(code, nonce, sharedKey)]));

@@ -68,6 +68,7 @@ bool yk_ticket_parse_code(struct yk_link_code *code, const char *text)
     for (char *at; (at = strstr(typed, escaped_space)) != nullptr;) {
         memset(at, ' ', strlen(escaped_space));
     }
+    typed[strcspn(typed, "/?&#%")] = '\0';
     return yk_link_code_parse(code, typed);
 }
 

@@ -49,7 +49,7 @@ struct yk_offer yk_ticket_offer(struct yk_ticket_issuer *issuer);
 [[nodiscard]] bool yk_ticket_open(const struct yk_ticket_issuer *issuer,
                                   const struct yk_ticket *ticket, struct yk_link_code *code,
                                   struct yk_page_key *key);
-/* Reads a code as a browser has it in its address. */
+/* Reads a code as a browser has it in its address, and ignores what a kiosk or scanner appends. */
 [[nodiscard]] bool yk_ticket_parse_code(struct yk_link_code *code, const char *text);
 /* Writes each record with a random nonce and a box in place of its bytes. */
 void yk_records_seal(struct yk_bytes *out, struct yk_slice records, const struct yk_page_key *key);
