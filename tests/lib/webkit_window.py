@@ -20,7 +20,7 @@ def open_window(_session):
     monitor = window.get_display().get_monitor(0).get_geometry()
     window.set_default_size(monitor.width, monitor.height)
     window.show_all()
-    view.connect("close", lambda _: window.destroy())
+    view.connect("close", Gtk.main_quit)  # the driver does not always end its browser
     return view
 
 
