@@ -48,8 +48,8 @@ def open_group(address, group=GROUP, port=PORT):
 
 
 def wait_for_listeners(ahead_s=0.5):
-    """The programs under test leave the group for 200 ms, 30 s after each even minute; on a busy machine they come
-    back later. Waits until that is over if it begins within `ahead_s`."""
+    """The programs under test renew their membership 30 s after each even minute. A busy machine can delay the join
+    after the drop, and those of 0.11.0 stay away for 200 ms. Waits until that is over if it begins within `ahead_s`."""
     left_ago_s = (time.time() - REFRESH_OFFSET_S) % REFRESH_PERIOD_S
     if left_ago_s < REFRESH_OVER_S or left_ago_s > REFRESH_PERIOD_S - ahead_s:
         time.sleep((REFRESH_OVER_S - left_ago_s) % REFRESH_PERIOD_S)

@@ -12,10 +12,6 @@
 
 /* Between two attempts while waiting, besides the events from netlink. */
 #define YK_JOIN_RETRY_MS 5000
-/* After the carrier returns, a switch may forward nothing for a while (30 s while it learns its
- * spanning tree), but the kernel repeats its IGMP report for one second only. So the group is
- * joined again this many times, YK_JOIN_RETRY_MS apart. */
-#define YK_JOIN_REPEATS 7
 
 struct yk_join {
     struct yk_watch watch;
@@ -26,7 +22,6 @@ struct yk_join {
     void (*changed)(void *owner);
     bool carrier_lost; /* since the group was joined */
     bool returned;     /* the network was lost and is back; the owner clears this */
-    unsigned repeats;  /* repeated joins that remain */
     /* Interface on which the group is or was joined; "" before the first join. */
     char joined_name[IF_NAMESIZE];
     /* The kernel chose the loopback interface: only this host can be reached. */

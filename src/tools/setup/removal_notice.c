@@ -7,7 +7,7 @@
 #include "setup/memory.h"
 
 #define COPIES 3
-#define COPIES_APART (150 * YK_MS) /* they outlast the 200 ms in which hosts rejoin the group */
+#define COPIES_APART (150 * YK_MS) /* they outlast the 200 ms that a host may need to rejoin */
 
 struct yk_context *yk_removal_notice_open(const char *id)
 {
