@@ -1,7 +1,8 @@
 /* clock.so - clocks that a test sets, for a program under LD_PRELOAD. $YOKE_TEST_CLOCK names a file of two
  * numbers of 64 bits, in nanoseconds: how far the wall clock and the monotonic one are ahead of the
- * machine's. Beside it, FILE.set is a FIFO: eight bytes in it wake who watches the wall clock for being
- * set, as the kernel does. If the folder FILE.watchers exists, each process has its own FIFO there. */
+ * machine's. If a third follows that is not 0, the wall clock stands at that time. Beside the file,
+ * FILE.set is a FIFO: eight bytes in it wake who watches the wall clock for being set, as the kernel does.
+ * If the folder FILE.watchers exists, each process has its own FIFO there. */
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <stdint.h>
@@ -17,7 +18,7 @@
 
 #define SECOND INT64_C(1000000000)
 
-enum { WALL, MONOTONIC, CLOCKS };
+enum { WALL, MONOTONIC, STANDING, CLOCKS };
 
 static const volatile int64_t *ahead;
 static const char *path;
@@ -47,7 +48,10 @@ int clock_gettime(clockid_t clock, struct timespec *out)
         open_clock();
     }
     if (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE) {
-        shift = ahead[WALL];
+        const int64_t standing = ahead[STANDING];
+
+        shift =
+            standing != 0 ? standing - (int64_t)out->tv_sec * SECOND - out->tv_nsec : ahead[WALL];
     } else if (clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE ||
                clock == CLOCK_BOOTTIME) {
         shift = ahead[MONOTONIC];
