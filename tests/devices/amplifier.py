@@ -27,7 +27,9 @@ def unplug(guest):
 
 
 def commission(guest):
-    guest.run("for node in source screen; do yoke agent --config /etc/yoke/$node.json --commission || exit; done")
+    guest.run(
+        "for node in source screen; do yoke agent --config /etc/yoke/$node.json --commission --blind || exit; done"
+    )
 
 
 def set_up(guest):

@@ -35,7 +35,7 @@ def plug_card(guest, connector, *parameters):
 def set_up(guest):
     guest.run(
         "chown -R yoke: /etc/yoke/site.psk /var/lib/yoke /run/yoke && "
-        "yoke agent --config /etc/yoke/card.json --commission"
+        "yoke agent --config /etc/yoke/card.json --commission --blind"
     )
     guest.run(f"touch /shared/stream.ts; guest-record {case.MEDIA['group']} {case.MEDIA['port']} >/shared/stream.ts &")
 

@@ -28,7 +28,7 @@ def set_up(guest: Guest) -> None:
     # The guest's other agents have stream.conf, which would allow all devices.
     guest.run(
         f"mkdir {DROP_INS} && ln -s /dev/null {DROP_INS}/stream.conf && cp /shared/tv.json /etc/yoke && "
-        f"yoke agent {CONFIG} --commission && chown -R yoke /etc/yoke /var/lib/yoke /run/yoke"
+        f"yoke agent {CONFIG} --commission --blind && chown -R yoke /etc/yoke /var/lib/yoke /run/yoke"
     )
 
 

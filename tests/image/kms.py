@@ -69,7 +69,7 @@ def load_driver(pc: KmsPc, driver: str) -> None:
 
 
 def start_agent(pc: KmsPc, node: str) -> None:
-    pc.run(f"yoke agent --config nodes/{node}.json --commission")
+    pc.run(f"yoke agent --config nodes/{node}.json --commission --blind")
     pc.run(f"yoke agent --config nodes/{node}.json 2>{node}.log &")
 
 

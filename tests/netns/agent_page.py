@@ -3,7 +3,6 @@
 import json
 import os
 import re
-import shlex
 import shutil
 
 import agent
@@ -51,7 +50,6 @@ def install(lab):
 def test_the_page_leads_to_a_pairing(lab):
     case.need_program("ffmpeg")
     case.need_program("ffplay")
-    case.need_program("script")
     host, home = lab.host("desktop"), lab.dir / "home"
     home.mkdir()
     env = {
@@ -67,8 +65,6 @@ def test_the_page_leads_to_a_pairing(lab):
             setup.append(line)
             continue
         argv = ["sh", "-ec", "; ".join([*setup, f"exec {line.removesuffix(' &')}"])]
-        if "--commission" in line:  # it listens only in a terminal
-            argv = ["script", "--quiet", "--return", "-c", shlex.join(argv), "/dev/null"]
         if line.endswith(" &"):
             background.append(host.spawn(f"job-{len(background)}", argv, env))
             background[-1].wait_until(
@@ -144,8 +140,8 @@ def test_each_role_of_each_driver_has_a_valid_example(lab):
         found.append((node["driver"]["type"], node["node"]["role"]))
         true(f"`{path.name}`" in manual.text(PAGE, "The examples"), f"{PAGE} lists {path.name}")
         box.write(path.name, path.read_bytes())
-        for option in ("--commission", "--check"):
-            done = box.yoke("agent", "--config", f"/etc/yoke/{path.name}", option)
+        for options in (("--commission", "--blind"), ("--check",)):
+            done = box.yoke("agent", "--config", f"/etc/yoke/{path.name}", *options)
             equal(done.exit, 0, f"{path.name}: {done!r}")
     equal(
         sorted(found),

@@ -30,7 +30,7 @@ def test_relative_paths_are_beside_the_configuration(lab):
     made.write_config()
     (made.dir / "site.psk").write_bytes(agent.KEY)
     (made.dir / "site.psk").chmod(0o600)
-    made.host.run(["sh", "-c", f"cd {made.dir} && {agent.QUOTED_YOKE} agent --config agent.json --commission"])
+    made.host.run(["sh", "-c", f"cd {made.dir} && {agent.QUOTED_YOKE} agent --config agent.json --commission --blind"])
     true((made.dir / "own.json").exists(), "the state is beside the configuration")
     made.host.run(["sh", "-c", f"cd / && {agent.QUOTED_YOKE} agent --config {made.config_file} --check"])
 
@@ -59,7 +59,7 @@ def test_no_path_of_a_configuration_commands_the_terminal(lab):
     made = case.offline(lab)
     made.config["state_file"] = str(made.dir / "\x1b]0;evil\x07\x9b2J\u202e.json")
     made.write_config()
-    for option, status in (("--commission", 0), ("--commission", 73), ("--check", 0)):
-        done = case.exits(case.run_agent(made, option), status, option)
+    for option, status in (("--commission --blind", 0), ("--commission --blind", 73), ("--check", 0)):
+        done = case.exits(case.run_agent(made, *option.split()), status, option)
         true(not any(character in done.out + done.err for character in "\x1b\x07\x9b\u202e"), f"{option}: {done.out + done.err!r}")
         true(option == "--check" or "\\x1b]0;evil" in done.err, f"{option} names it: {done.err!r}")

@@ -60,7 +60,7 @@ def test_agent_reload_and_tools_use_the_old_files(lab):
 def test_commission_is_not_advised_and_does_not_shadow_the_state(lab):
     node, old = legacy_node(lab)
     before = node.state_file.read_bytes()
-    refused(run_in(old, node, "agent", "--commission"), 73, node.state_file)
+    refused(run_in(old, node, "agent", "--commission", "--blind"), 73, node.state_file)
     equal((node.state_file.read_bytes(), (node.dir / "state.json").exists()), (before, False), "states")
     agent.key_file(node.dir)
     for options in ([], ["--check"]):
@@ -73,7 +73,7 @@ def test_the_state_of_a_service_is_found_from_any_directory(lab):
     node, old = legacy_node(lab)
     reload.change(node, state_file=str(node.state_file).lstrip("/"))
     warned(exits(run_in(old, node, "agent", "--check"), 0, "check").err, "state_file", node.state_file)
-    refused(run_in(old, node, "agent", "--commission"), 73, node.state_file)
+    refused(run_in(old, node, "agent", "--commission", "--blind"), 73, node.state_file)
 
 
 def test_a_state_may_have_the_name_of_the_configuration(lab):
@@ -106,7 +106,7 @@ def test_a_new_state_goes_where_its_directory_exists(lab):
     node, old = legacy_node(lab)
     (old / "data").mkdir()
     reload.change(node, state_file="data/new.json")
-    exits(run_in(old, node, "agent", "--commission"), 0, "commission")
+    exits(run_in(old, node, "agent", "--commission", "--blind"), 0, "commission")
     true((old / "data/new.json").exists(), "the state is in the working directory")
 
 
@@ -120,7 +120,7 @@ def test_permissions_are_checked_at_the_old_location(lab):
     refused(run_in(old, node, "agent", "--check"), 77, old / "site.psk")
     old.chmod(0o700)
     os.chown(node.dir, OTHER_USER, OTHER_USER)
-    refused(run_in(old, node, "agent", "--commission"), 73, "Permission denied")
+    refused(run_in(old, node, "agent", "--commission", "--blind"), 73, "Permission denied")
     true(not (node.dir / "state.json").exists(), "an inaccessible state is not shadowed")
 
 

@@ -41,7 +41,7 @@ def test_a_node_without_a_key_is_commissioned_after_either_remedy(lab):
     one, two = Box(lab, "one"), Box(lab, "two")
     nodes = one.node("tv-1", "consumer"), two.node("tv-2", "consumer")
     for node in nodes:
-        refusal = run_agent(node, "--commission")
+        refusal = run_agent(node, "--commission", "--blind")
         refused(refusal, 78, node.config_file, MISSING, '"yoke keygen"', '"yoke join"', "null")
         true(not node.state_file.exists() and "OPEN" not in refusal.err, repr(refusal))
     fingerprint = exits(one.yoke("keygen", "--interface", "eth0"), 0, "keygen").out.strip()
@@ -56,7 +56,7 @@ def test_a_host_with_a_key_refuses_a_node_that_names_none(lab):
     for _ in ("without site.json", "with one that names no key"):
         for options in ((), ("--check",)):
             refused(run_agent(node, *options), 78, node.config_file, MISSING, KEY_FILE, "null")
-        refused(run_agent(box.node("new", "consumer"), "--commission"), 78, MISSING, KEY_FILE)
+        refused(run_agent(box.node("new", "consumer"), "--commission", "--blind"), 78, MISSING, KEY_FILE)
         box.write("site.json", NETWORK)
     refused(box.yoke("change", "tv", "--name", "Bar", "--no-service"), 78, MISSING)
     true("OPEN" in exits(box.yoke("snoop", "--for", "0.1"), 0, "a tool needs no key").err, "its warning")
@@ -78,7 +78,7 @@ def test_a_commissioned_node_stays_open_until_its_host_has_a_key(lab):
     box.write("site.json", NETWORK)
     node = box.former_open_node("tv").start()
     exits(run_agent(node, "--check"), 0, "check")
-    exits(run_agent(node, "--commission"), 73, "a script that commissions it again")
+    exits(run_agent(node, "--commission", "--blind"), 73, "a script that commissions it again")
     true("key OPEN" in reload(node), "a reload")
     box.write("site.psk", agent.KEY, 0o600)
     true(MISSING in reload(node, UNCHANGED), "a reload beside a key")
@@ -184,9 +184,9 @@ def test_a_folder_has_the_same_rules(lab):
         folder.add_screen(node_id)
         forget_key(folder, node_id)
     (folder.states / "new.json").unlink()
-    refused(folder.run("--commission"), 78, f"new.json: {MISSING}", '"yoke keygen"')
+    refused(folder.run("--commission", "--blind"), 78, f"new.json: {MISSING}", '"yoke keygen"')
     folder.change("new", psk_file=None)
-    exits(folder.run("--commission"), 0, "commission")
+    exits(folder.run("--commission", "--blind"), 0, "commission")
     exits(folder.run("--check"), 0, "check on a host without a key")
     box.write("site.psk", agent.KEY, 0o600)
     refused(folder.run("--check"), 78, f"old.json: {MISSING}")

@@ -46,7 +46,7 @@ def test_a_configuration_that_others_may_write_is_refused_by_all(lab):
     dec.config_file.chmod(0o664)
     text = reload.reload(dec, "nothing was changed")
     true("0664 is unsafe" in text, text)
-    for result in (case.run_agent(dec), case.run_agent(dec, "--check"), case.run_agent(dec, "--commission"),
+    for result in (case.run_agent(dec), case.run_agent(dec, "--check"), case.run_agent(dec, "--commission", "--blind"),
                    dec.yoke("list"), dec.yoke("pair", "dec", "enc"), dec.yoke("why", "dec"),
                    dec.yoke("snoop", "--for", "0.1")):
         refused(result, 77, dec.config_file, "0664", "chmod go-w")
@@ -93,7 +93,7 @@ def test_root_opens_for_the_owner_only_what_he_may_open(lab):
     closed.mkdir(mode=0o700)
     dec.config["state_file"] = str(closed / "state")
     dec.write_config()
-    refused(case.run_agent(dec, "--commission"), 73, closed, "Permission denied")
+    refused(case.run_agent(dec, "--commission", "--blind"), 73, closed, "Permission denied")
     equal(list(closed.iterdir()), [], "files that root made for him")
 
 

@@ -52,7 +52,9 @@ def test_the_seed_determines_the_pauses(lab: Lab) -> None:
     def pauses_ms(seed: int | None) -> list[str]:
         dec.state_file.unlink(missing_ok=True)
         env = {"LD_PRELOAD": lab_module.preload("pauses")} | ({} if seed is None else {lab_module.PAUSES: str(seed)})
-        done = dec.host.call([*tracer(trace), agent.YOKE, "agent", "--config", dec.config_file, "--commission"], env)
+        done = dec.host.call(
+            [*tracer(trace), agent.YOKE, "agent", "--config", dec.config_file, "--commission", "--blind"], env
+        )
         equal(done.returncode, 0, done.stderr)
         return SLEEP.findall(trace.read_text())
 

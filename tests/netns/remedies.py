@@ -114,8 +114,8 @@ def test_a_state_file_that_names_something_else_is_to_be_corrected(lab: Lab) -> 
     (box.state / "link").symlink_to("tv.json")
     for wrong in ("/var/lib/yoke", "/var/lib/yoke/link"):
         box.write("new.json", {**screen.config, "state_file": wrong})
-        for option, status in (("--check", 78), ("--commission", 73)):
-            refusal = box.yoke("agent", "--config", "/etc/yoke/new.json", option)
+        for options, status in ((("--check",), 78), (("--commission", "--blind"), 73)):
+            refusal = box.yoke("agent", "--config", "/etc/yoke/new.json", *options)
             refused(refusal, status, wrong, "correct state_file")
             true("away" not in refusal.err, refusal.err)
     box.write("new.json", {**screen.config, "state_file": "/etc/yoke/site.psk"})
@@ -135,6 +135,6 @@ def test_a_node_whose_numbers_are_ahead_is_commissioned_as_advised(lab: Lab) -> 
     command = wait_for("the advice", lambda: advice.search(screen.yoke("why", "dec").out))[1]
     screen.stop()
     screen.state_file.rename(screen.dir / "old-state.json")
-    exits(agent.yoke(screen.host, *command.replace("FILE", str(screen.config_file)).split()), 0, command)
+    exits(agent.yoke(screen.host, *command.replace("FILE", str(screen.config_file)).split(), "--blind"), 0, command)
     case.wait_both(source, screen.start())
     case.pair(source, "dec", "enc")

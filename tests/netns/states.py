@@ -27,7 +27,7 @@ def test_a_corrupt_state_is_refused_and_left_alone(lab):
     before = snapshot(made.state_file)
     case.refused(case.run_agent(made), 78, made.state_file)
     case.refused(case.run_agent(made, "--check"), 78, made.state_file)
-    exits(case.run_agent(made, "--commission"), 73, "commission over a state")
+    exits(case.run_agent(made, "--commission", "--blind"), 73, "commission over a state")
     equal(snapshot(made.state_file), before, "the file afterwards")
     equal(set(os.listdir(made.state_dir)) - {"state.json.lock"}, {"state.json"}, "files in the state directory")
 
@@ -38,11 +38,11 @@ def test_a_missing_state_needs_commissioning(lab):
     case.refused(case.run_agent(made), 78, made.state_file, remedy)
     case.refused(case.run_agent(made, "--check"), 78, made.state_file, remedy)
     true(not made.state_file.exists(), "nothing was made")
-    exits(case.run_agent(made, "--commission"), 0, "commission")
+    exits(case.run_agent(made, "--commission", "--blind"), 0, "commission")
     equal(made.saved()["pairing"], {"producer": None, "version": [0, ""]}, "fresh state")
     equal(made.state_file.stat().st_mode & 0o777, 0o600, "its mode")
     before = snapshot(made.state_file)
-    case.refused(case.run_agent(made, "--commission"), 73, made.state_file)
+    case.refused(case.run_agent(made, "--commission", "--blind"), 73, made.state_file)
     equal(snapshot(made.state_file), before, "the file after a second commission")
     exits(case.run_agent(made, "--check"), 0, "check")
 

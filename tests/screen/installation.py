@@ -22,7 +22,7 @@ def make_root(lab, *more):
 def add_node(box, node):
     config = {"node": {"role": "consumer", "kind": "hdmi"}, "driver": {"type": "null"}}
     box.run(
-        f"cat >/etc/yoke/{node}.json && yoke agent --config /etc/yoke/{node}.json --commission",
+        f"cat >/etc/yoke/{node}.json && yoke agent --config /etc/yoke/{node}.json --commission --blind",
         pasted=json.dumps(config),
     )
 

@@ -35,7 +35,9 @@ def set_up_time(box):
 def join_with_screen(box, server, node):
     box.run("yoke join --interface eth0", pasted=server.run("yoke invite"))
     box.write(f"/etc/yoke/{node}.json", SCREEN)
-    box.run(f"yoke agent --config /etc/yoke/{node}.json --commission && systemctl enable --now yoke-agent@{node}")
+    box.run(
+        f"yoke agent --config /etc/yoke/{node}.json --commission --blind && systemctl enable --now yoke-agent@{node}"
+    )
 
 
 def set_up(server, screen, hall, smtp):

@@ -48,7 +48,7 @@ def boot(lab):
     box.follow("systemd-sysusers", "systemd-tmpfiles --create yoke.conf", "yoke keygen")
     box.write("/etc/yoke/site.json", '{"network": {"interface": "eth0"}, "psk_file": "/etc/yoke/site.psk"}')
     box.write(FILE, json.dumps(SCREEN))
-    box.follow(f"yoke agent --config {FILE} --commission", f"systemctl start {UNIT}")
+    box.follow(f"yoke agent --config {FILE} --commission --blind", f"systemctl start {UNIT}")
     return box
 
 

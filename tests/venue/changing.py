@@ -293,7 +293,7 @@ def test_a_running_screen_keeps_its_route_and_changes_its_projector(lab: Lab) ->
         "the driver",
     )
     host.configure("consumer", {"type": "null"})
-    exits(host.yoke("agent", "--config", "/etc/yoke/a.json", "--commission"), 0, "commission")
+    exits(host.yoke("agent", "--config", "/etc/yoke/a.json", "--commission", "--blind"), 0, "commission")
     host.host.run(["/run/bin/systemctl", "enable", "--now", "yoke-agent@a.service"])
     unit = host.systemd.unit("yoke-agent@a.service")
     host.node("news", "producer", media={"n": 1}).commission().start()
@@ -395,7 +395,7 @@ def test_a_new_name_fails_at_once_if_the_agent_cannot_start(lab: Lab) -> None:
     host = Host(lab)
     host.configure("consumer", {"type": "null"})
     host.host.run(["/run/bin/systemctl", "enable", "yoke-agent@a.service"])
-    exits(host.yoke("agent", "--config", "/etc/yoke/a.json", "--commission"), 0, "commission")
+    exits(host.yoke("agent", "--config", "/etc/yoke/a.json", "--commission", "--blind"), 0, "commission")
 
     def fail_to_start(line: str) -> str | None:
         """As in systemd, a command with --no-block does not learn the result."""

@@ -105,7 +105,7 @@ def test_a_folder_that_cannot_run_is_refused(lab: Lab) -> None:
     refused(folder.run(), 78, "sky.json", "no node can be started")
     folder.add_screen("tv", "sky")
     saved = (folder.states / "tv.json").read_bytes()
-    exits(folder.run("--commission"), 0, "commission")
+    exits(folder.run("--commission", "--blind"), 0, "commission")
     equal((folder.states / "tv.json").read_bytes(), saved, "the existing state")
     folder.start()
     folder.wait_active("sky", "tv")

@@ -458,7 +458,7 @@ def test_a_lost_state_file_needs_explicit_recovery(lab: Lab) -> None:
     process.signal(signal.SIGHUP)
     process.wait_log("configuration reloaded")
     equal(server.snapshot(), before, "the files after the refusals, a start and a reload")
-    server.succeed(*remedy.split()[1:])
+    server.succeed(*remedy.split()[1:], "--blind")
     server.add_sheet(SMALL)
     server.wait_showing({"bar-1": "sky", "bar-2": "news"})
     assert_only_read(rack)

@@ -21,7 +21,7 @@ def install(server, node_id, role="consumer"):
             **({"media": {"of": node_id}} if role == "producer" else {}),
         },
     )
-    server.succeed("agent", "--config", f"/etc/yoke/{node_id}.json", "--commission")
+    server.succeed("agent", "--config", f"/etc/yoke/{node_id}.json", "--commission", "--blind")
     unit = server.systemd.unit(f"yoke-agent@{node_id}.service")
     true(unit.start(), f"{node_id} starts")
     return unit

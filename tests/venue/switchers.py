@@ -457,7 +457,7 @@ def test_the_program_reads_only_its_own_password(lab: Lab) -> None:
             "state_file": str(lab.dir / "other/a.json"),
         },
     )
-    host.succeed("agent", "--config", "/etc/yoke/appliances/", "--commission")
+    host.succeed("agent", "--config", "/etc/yoke/appliances/", "--commission", "--blind")
     host.succeed("change", "tv-1", "--park-input", "8")
     equal(report.read_text(), "/etc/yoke/switcher-bar.password\n", "the files that it can read")
     true(json.loads((lab.dir / "other/a.json").read_text()), "the other state file exists")

@@ -160,7 +160,7 @@ def test_a_tuner_is_added_to_a_transmitter_and_removed(lab: Lab) -> None:
             "media": {"channel": 1, "group": "239.92.0.1"},
         },
     )
-    server.succeed("agent", "--config", "/etc/yoke/sky.json", "--commission")
+    server.succeed("agent", "--config", "/etc/yoke/sky.json", "--commission", "--blind")
 
     def change(*words: str) -> agent.Result:
         return server.yoke("change", "sky", "--no-service", *words)
