@@ -1,5 +1,8 @@
 """Decoders that were away learn what they missed from whoever heard it, once."""
 
+import re
+import shlex
+import signal
 import time
 
 import agent
@@ -186,6 +189,43 @@ def test_a_switch_that_waits_for_an_offline_screen_is_shown_until_it_returns(lab
     dec.start()
     enc.wait_status("dec has cam", lambda status: any(n["id"] == "dec" and n["pairing"]["producer"] == "cam" for n in status["nodes"]))
     equal(waiting_of(enc, "dec")[0]["waiting"], None, "after its return")
+
+
+def take_back(node, done):
+    """Runs the command that the message quotes."""
+    case.exits(done, 69, "the request")
+    (advice,) = re.findall(r'the request stays queued for 24 h; to take it back.*, run "yoke (.*)"', done.err)
+    case.exits(agent.yoke(node.host, *shlex.split(advice), "--timeout", "4"), 69, advice)
+
+
+def test_a_request_for_a_mistyped_screen_is_taken_back_as_advised(lab):
+    enc, tv = case.encoder(lab), case.decoder(lab, "tv")
+    case.wait_both(enc, tv)
+    take_back(enc, enc.yoke("pair", "vt", "enc", "--timeout", "4"))
+    late = case.decoder(lab, "vt")
+    pairing = late.wait_status("has caught up", lambda s: s["self"]["pairing"]["version"][0] == 2)["self"]["pairing"]
+    equal(pairing["producer"], None, "its source")
+
+
+@case.early
+def test_taking_a_request_back_leaves_a_screen_its_former_source(lab):
+    enc, other, tv = case.encoder(lab), case.encoder(lab, "other", media=case.OTHER_MEDIA), case.decoder(lab, "tv")
+    case.wait_both(enc, tv)
+    enc.wait_hears("other")
+    case.pair(enc, "tv", "enc")
+    counter = tv.saved()["pairing"]["version"][0]
+    tv.process.signal(signal.SIGSTOP)  # it still counts as online, but does not answer
+    take_back(enc, enc.yoke("unpair", "tv", "--timeout", "1"))
+    tv.kill()
+    take_back(enc, enc.yoke("pair", "tv", other.id, "--timeout", "4"))
+    status = tv.start().wait_status("has caught up", lambda s: s["self"]["pairing"]["version"][0] == counter + 4)
+    equal(status["self"]["pairing"]["producer"], "enc", "its source")
+
+
+def test_a_request_that_nobody_stores_is_not_called_queued(lab):
+    dec = case.offline(lab)
+    done = case.exits(dec.yoke("pair", "--blind", "dec", "enc", "--timeout", "4"), 69, "pair")
+    true("no other node is online" in done.err and "queued" not in done.err, done.err)
 
 
 def test_a_host_without_an_agent_does_not_take_an_offline_screen_for_a_typing_error(lab):
