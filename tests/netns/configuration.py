@@ -46,6 +46,7 @@ def test_a_check_names_what_this_host_does_not_have(lab):
         made.write_config()
         done = case.exits(case.run_agent(made, "--check"), 0, "a check")
         true(all(word in done.err for word in words) and bool(done.err) == bool(words), f"{driver}: {done}")
+        true(all(line.startswith("yoke agent: warning: ") for line in done.err.splitlines()), f"{driver}: {done}")
     made.host.run(["mount", "--bind", state, state])
     true("is a mount point" in case.run_agent(made, "--check").err, "a state that is mounted")
     for words in ("--help", f"agent --check --config {made.config_file}"):

@@ -243,6 +243,8 @@ START_TEST(role_kind_and_level_are_words_of_the_list)
 {
     refused("{\"node\":{\"id\":\"d\",\"role\":\"decoder\",\"kind\":\"usb\"}" REST "}", "node.role",
             "\"decoder\"");
+    refused("{\"node\":{\"id\":\"d\",\"role\":\"screen\",\"kind\":\"hdmi\"}" REST "}", "node.role",
+            "\"consumer\" (a screen or USB port)");
     refused("{\"node\":{\"id\":\"d\",\"role\":\"consumer\",\"kind\":\"hdmi2\"}" REST "}",
             "node.kind", "\"hdmi2\"");
     refused_decoder("\"log_level\":\"loud\"", "log_level", "\"warning\"");
