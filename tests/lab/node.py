@@ -29,7 +29,7 @@ class Node:
         }
         guest.write(KEY_FILE, agent.KEY)
         self.configure()
-        guest.run(f"yoke agent --config {self.config_file} --commission && sync")
+        guest.run(f"yoke agent --config {self.config_file} --commission --blind && sync")
 
     def configure(self):
         self.guest.write(self.config_file, json.dumps(self.config, indent=1))
