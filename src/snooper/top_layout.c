@@ -233,7 +233,7 @@ static void add_node(struct layout *layout, const struct yk_peer *peer)
     reason_of(layout, peer, reason);
     put(layout, line, label, node_columns(layout));
     yk_topology_marks(marks, &condition);
-    add(layout, line, " %-7s %7s %4u.%u  %s%s%s", yk_presence_label(peer),
+    add(layout, line, " %-7s %7s %4u.%u  %s%s%s", yk_state_label(peers, peer),
         yk_duration(age, layout->view->at.now - peer->last_ann), rate / 10, rate % 10, marks,
         marks[0] != '\0' && reason[0] != '\0' ? "; " : "", reason);
 }

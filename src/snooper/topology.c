@@ -99,7 +99,7 @@ static void print_node(const struct yk_topology *topology, FILE *out, const stru
         yk_media_brief(media, text.media);
     }
     yk_print(out, "%s%s  %s %s  %s%s%s", before, yk_label(label, peers, &peer->entry.id),
-             yk_kind_name(peer->kind), yk_role_label(peer), yk_presence_label(peer),
+             yk_kind_name(peer->kind), yk_role_label(peer), yk_state_label(peers, peer),
              media[0] != '\0' ? "  " : "", media);
     if (yk_verdict_text(trouble, &topology->snoop->observer->site, peer, &condition.verdict,
                         topology->now)) {

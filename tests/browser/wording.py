@@ -17,6 +17,7 @@ ALL_SIZES = (*SIZES, (1024, 768), (768, 1024))
 OBSERVED = (
     "relay-down",
     "network-cut-off",
+    "unheard",
     "host-down",
     "offline",
     "duplicate-id",

@@ -534,6 +534,9 @@ static void deliver(const struct flying *flying)
                       (struct yk_input){.kind = YK_INPUT_DATAGRAM, .as.datagram = {bytes, from}});
         }
     }
+    if (is_node && bar.nodes[flying->sender].is_unheard) {
+        return;
+    }
     if (bar.control != NULL && !dice_chance(&bar.dice, bar.loss)) {
         if (bar.on_heard != NULL) {
             struct yk_frame frame = frame_in(bytes);

@@ -33,6 +33,7 @@ struct bar_node {
     bool is_tuner_slow;          /* it does not finish them */
     bool is_attached;
     bool is_deaf;
+    bool is_unheard;  /* by control only */
     uint8_t host;     /* the last byte of its address; 0: one of its own */
     uint16_t network; /* as control sees it */
 };

@@ -22,6 +22,14 @@ enum yk_presence : uint8_t {
     YK_PRESENCE_GONE      /* sent a bye */
 };
 
+/* What a screen announces about its source's stream, in the order of yk_peers_next_paired. */
+enum yk_viewing : uint8_t {
+    YK_VIEWING_ACTIVE, /* and without loss */
+    YK_VIEWING_LOSSY,
+    YK_VIEWING_OTHER,
+    YK_VIEWING_NOTHING /* it `lacks_stream` */
+};
+
 /* Every announcement has at least this many bytes beside its texts and media. */
 #define YK_ANN_OVERHEAD_MIN 144
 
@@ -38,6 +46,7 @@ struct yk_peer {
     /* neighbours in the list of live peers; only peers.c uses them */
     uint32_t live_newer, live_older;
     enum yk_presence presence;
+    enum yk_viewing viewing;
     char key[YK_FINGERPRINT_SIZE]; /* fingerprint of its signing key; "" in open mode */
     bool has_clock;                /* `clock_ahead_ms` is set */
     bool has_err, has_evidence, has_media;

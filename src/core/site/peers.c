@@ -180,11 +180,11 @@ static void reindex_host(struct yk_peers *peers, struct yk_peer *peer)
             host_bucket(yk_peer_host(peer), peer->presence == YK_PRESENCE_LIVE));
 }
 
-/* Screens without the stream have a bucket of their own, so that "does any receive it?" skips them. */
-static uint32_t source_bucket(const struct yk_id *source, bool lacks_stream)
+/* Each kind of viewing has a bucket of its own, so that "does any screen play it?" needs no scan. */
+static uint32_t source_bucket(const struct yk_id *source, enum yk_viewing viewing)
 {
     return source->size > 0
-               ? (bucket_of(0, (const uint8_t *)source->text, source->size) + lacks_stream) %
+               ? (bucket_of(0, (const uint8_t *)source->text, source->size) + viewing) %
                          YK_PEER_BUCKETS +
                      1
                : 0;
@@ -249,8 +249,15 @@ static void note_reception(struct yk_peers *peers, struct yk_peer *peer, const s
     }
     peer->lacks_stream =
         yk_faults_has(ann->faults, YK_FAULT_NO_STREAM) && peer->last_ann >= peer->stream_due;
-    reindex(peers, peer, YK_BY_SOURCE, source_bucket(&ann->pairing.producer, peer->lacks_stream));
-    reindex(peers, peer, YK_BY_FALLBACK, source_bucket(&ann->traits.showing, false));
+    if (peer->lacks_stream) {
+        peer->viewing = YK_VIEWING_NOTHING;
+    } else if (yk_faults_has(ann->faults, YK_FAULT_PACKET_LOSS)) {
+        peer->viewing = YK_VIEWING_LOSSY;
+    } else {
+        peer->viewing = ann->state == YK_STATE_ACTIVE ? YK_VIEWING_ACTIVE : YK_VIEWING_OTHER;
+    }
+    reindex(peers, peer, YK_BY_SOURCE, source_bucket(&ann->pairing.producer, peer->viewing));
+    reindex(peers, peer, YK_BY_FALLBACK, source_bucket(&ann->traits.showing, YK_VIEWING_ACTIVE));
 }
 
 void yk_peers_announce(struct yk_peers *peers, const struct yk_id *origin, const struct yk_ann *ann,
@@ -537,9 +544,9 @@ const struct yk_peer *yk_peers_next_at(const struct yk_peers *peers, const uint8
 }
 
 static const struct yk_peer *next_paired(const struct yk_peers *peers, const struct yk_id *producer,
-                                         bool lacks_stream, const struct yk_peer *peer)
+                                         enum yk_viewing viewing, const struct yk_peer *peer)
 {
-    uint32_t bucket = source_bucket(producer, lacks_stream);
+    uint32_t bucket = source_bucket(producer, viewing);
 
     do {
         peer = next_in_bucket(peers, YK_BY_SOURCE, bucket, peer);
@@ -550,10 +557,12 @@ static const struct yk_peer *next_paired(const struct yk_peers *peers, const str
 const struct yk_peer *yk_peers_next_paired(const struct yk_peers *peers,
                                            const struct yk_id *producer, const struct yk_peer *peer)
 {
-    bool lacks_stream = peer != NULL && peer->lacks_stream;
+    enum yk_viewing viewing = peer != NULL ? peer->viewing : YK_VIEWING_ACTIVE;
 
-    peer = next_paired(peers, producer, lacks_stream, peer);
-    return peer == NULL && !lacks_stream ? next_paired(peers, producer, true, NULL) : peer;
+    do {
+        peer = next_paired(peers, producer, viewing, peer);
+    } while (peer == NULL && viewing++ < YK_VIEWING_NOTHING);
+    return peer;
 }
 
 void yk_peers_remember_silence(struct yk_peers *peers, const struct yk_id *source, bool was_silent)
@@ -570,7 +579,8 @@ bool yk_peers_show_as_fallback(const struct yk_peers *peers, const struct yk_id 
     const struct yk_peer *peer = NULL;
 
     do {
-        peer = next_in_bucket(peers, YK_BY_FALLBACK, source_bucket(producer, false), peer);
+        peer =
+            next_in_bucket(peers, YK_BY_FALLBACK, source_bucket(producer, YK_VIEWING_ACTIVE), peer);
     } while (peer != NULL && !yk_id_equal(&peer->traits.showing, producer));
     return peer != NULL;
 }

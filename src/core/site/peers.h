@@ -89,8 +89,8 @@ bool yk_peers_is_live(const struct yk_peers *peers, const struct yk_id *id);
  * others. Start with `peer` NULL. */
 const struct yk_peer *yk_peers_next_at(const struct yk_peers *peers, const uint8_t ip[4],
                                        const struct yk_peer *peer);
-/* Iterates over the live consumers that are paired with this producer; those with `lacks_stream`
- * come last. Start with `peer` NULL. */
+/* Iterates over the live consumers that are paired with this producer, ordered by their
+ * `viewing`. Start with `peer` NULL. */
 const struct yk_peer *yk_peers_next_paired(const struct yk_peers *peers,
                                            const struct yk_id *producer,
                                            const struct yk_peer *peer);

@@ -13,7 +13,8 @@ static bool check_driver(struct yk_walk *walk)
     char journal[YK_CHECK_NEXT_MAX / 2];
     const struct yk_path_facts *facts = walk->facts;
     const struct yk_node_verdict *verdict = &walk->checks->verdict;
-    bool is_explained = verdict->fault == YK_FAULT_USB_IN_USE || verdict->is_routed;
+    bool is_explained =
+        verdict->fault == YK_FAULT_USB_IN_USE || verdict->is_routed || verdict->remedy != nullptr;
     struct yk_trouble trouble = {0};
     struct yk_peer_text own;
 
@@ -72,6 +73,12 @@ static bool waits_for_stream(const struct yk_walk *walk)
            !walk->facts->stream.arrives && walk->facts->arrival == YK_ARRIVAL_NONE;
 }
 
+/* Other screens may already show what `measuring` would. */
+static const char *next_step(const struct yk_walk *walk, const char *measuring)
+{
+    return walk->checks->verdict.remedy != nullptr ? walk->checks->verdict.remedy : measuring;
+}
+
 /* Reports what spoils a stream that arrives. */
 static bool check_quality(struct yk_walk *walk)
 {
@@ -82,7 +89,7 @@ static bool check_quality(struct yk_walk *walk)
     }
     snprintf(next, sizeof next, "yoke snoop --media %s --for 5 -q%s", walk->producer->entry.id.text,
              walk->facts->options);
-    return yk_walk_broken(walk, "stream", next, "%s", text);
+    return yk_walk_broken(walk, "stream", next_step(walk, next), "%s", text);
 }
 
 /* Only multicast streams can be checked here. For other media only the driver
@@ -117,10 +124,11 @@ static bool check_stream(struct yk_walk *walk)
         snprintf(next, sizeof next, "yoke snoop --media %s --for 5 -q%s",
                  walk->producer->entry.id.text, facts->options);
         return yk_walk_broken(
-            walk, "stream", next,
-            "no packets received in %s: the source is not sending, a switch with IGMP snooping is "
-            "not forwarding the stream, or this host's firewall drops it%s%s%s",
-            time,
+            walk, "stream", next_step(walk, next),
+            "no packets received in %s: %sa switch with IGMP snooping is not forwarding the "
+            "stream, "
+            "or this host's firewall drops it%s%s%s",
+            time, walk->checks->verdict.remedy != nullptr ? "" : "the source is not sending, ",
             yk_peer_place(walk->producer).network != YK_OWN_NETWORK
                 ? "; it comes from another network, so check the multicast routes and its TTL"
                 : "",

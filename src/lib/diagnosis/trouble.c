@@ -36,6 +36,14 @@ const char *yk_presence_label(const struct yk_peer *peer)
     return yk_is_offline(peer) ? "offline" : yk_state_name(peer->state);
 }
 
+const char *yk_state_label(const struct yk_peers *peers, const struct yk_peer *peer)
+{
+    bool is_unheard =
+        peer->presence == YK_PRESENCE_LOST && yk_verdict_of(peers, peer).fault == YK_FAULT_UNHEARD;
+
+    return is_unheard ? yk_fault_info(YK_FAULT_UNHEARD)->code : yk_presence_label(peer);
+}
+
 const char *yk_role_label(const struct yk_peer *peer)
 {
     if (peer->role == YK_ROLE_PRODUCER) {
@@ -154,7 +162,8 @@ static bool quote(const struct writer *writer, const struct yk_peer *peer,
         out->is_about_appliance = parts.is_about_appliance;
     }
     PUT(writer, "%.*s", (int)(parts.cause_end - hidden), text + hidden);
-    if (yk_verdict_replaces_advice(writer->verdict) || writer->verdict->is_routed) {
+    if (yk_verdict_replaces_advice(writer->verdict) || writer->verdict->is_routed ||
+        writer->verdict->remedy != nullptr) {
         advise(writer, yk_verdict_remedy(writer->verdict).text);
     } else if (text[parts.cause_end] != '\0') {
         advise(writer, text + parts.cause_end + strlen("; "));
@@ -186,7 +195,8 @@ static void describe_silence(const struct writer *writer, const struct yk_peer *
         return;
     }
 
-    bool is_wider = fault == YK_FAULT_HOST_DOWN || yk_fault_is(fault, YK_IS_CUT_OFF);
+    bool is_wider = fault == YK_FAULT_HOST_DOWN || fault == YK_FAULT_UNHEARD ||
+                    yk_fault_is(fault, YK_IS_CUT_OFF);
 
     PUT(writer, "%s %s ago; last state: %s%s",
         peer->presence == YK_PRESENCE_GONE ? "agent stopped; last seen" : "last seen",
@@ -363,6 +373,8 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
             owner != NULL ? owner->entry.id.text : "");
         writer->out->is_about_appliance = owner != NULL;
         writer->out->cause_at = owner != NULL ? strlen(peer->traits.device) + strlen(": ") : 0;
+    } else if (fault == YK_FAULT_SOURCE_UNREACHABLE && writer->verdict->remedy != nullptr) {
+        PUT(writer, "it does not hear %s", source_label(label, peers, &peer->pairing.producer));
     } else if (yk_fault_is(fault, YK_IS_OF_DISPLAY | YK_IS_UNMENTIONED) ||
                writer->verdict->is_from_screens) {
         PUT(writer, "%s", info->detail);

@@ -20,6 +20,8 @@ struct yk_trouble {
 const char *yk_presence_name(const struct yk_peer *peer);
 /* The same for people: "offline" for a node that is lost or gone, or whose appliance is down. */
 const char *yk_presence_label(const struct yk_peer *peer);
+/* The same, but "unheard" for a node with that verdict. */
+const char *yk_state_label(const struct yk_peers *peers, const struct yk_peer *peer);
 /* A node's role for people: "source", "screen" or "usb-port". */
 const char *yk_role_label(const struct yk_peer *peer);
 

@@ -9,7 +9,7 @@
 enum yk_off { YK_OFF_NO, YK_OFF_BY_SETTING, YK_OFF_BY_REMOTE };
 
 struct yk_node_verdict {
-    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next fourteen members are zero */
+    enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next fifteen members are zero */
     enum yk_impact impact;
     enum yk_fault_owner owner; /* never YK_BLAME_NODE for a fault */
     struct yk_id node;         /* where to look: the node itself or its source */
@@ -23,6 +23,7 @@ struct yk_node_verdict {
     bool is_source_unplugged;  /* it is inherited from an appliance that does not respond */
     enum yk_fault cause;       /* what explains the fault, such as a warning; or YK_FAULT_NONE */
     struct yk_id switcher;     /* that of `node`, if it has failed as a whole */
+    const char *remedy; /* static; replaces the table's if other screens narrow the cause down */
     /* `node` is an appliance that only lacks its agent, so its picture probably continues. */
     bool is_uncontrolled;
     /* These three describe a screen with or without a fault. */

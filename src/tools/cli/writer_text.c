@@ -71,7 +71,7 @@ static void fill(struct row *row, const struct yk_roster *roster, const struct y
     set_cell(row, ID, yk_slice_of(peer->entry.id.text));
     set_cell(row, ROLE, yk_slice_of(yk_role_label(peer)));
     set_cell(row, KIND, yk_slice_of(yk_kind_name(peer->kind)));
-    set_cell(row, STATE, yk_slice_of(yk_presence_label(peer)));
+    set_cell(row, STATE, yk_slice_of(yk_state_label(&roster->context->observer->site.peers, peer)));
     if (peer->role == YK_ROLE_PRODUCER && peer->has_media) {
         set_media(row, text.media);
     } else {

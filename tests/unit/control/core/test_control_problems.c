@@ -412,6 +412,125 @@ START_TEST(a_silenced_device_has_neither_kind_of_alert)
 }
 END_TEST
 
+/* ---- blame that moves */
+
+/* The three screens of sat get hosts of their own. */
+static void open_with_three_hosts(void)
+{
+    open_site();
+    bar_node("tv-1")->host = bar_node("tv-2")->host = bar_node("tv-10")->host = 0;
+    bar_stop("tv-1");
+    bar_stop("tv-2");
+    bar_stop("tv-10");
+    pass(YK_SECOND);
+    power_tvs(true);
+    pass(2 * MINUTE);
+    POSTED("");
+}
+
+/* For this long, so many of them report loss. */
+static void lose(size_t screens, yk_time time)
+{
+    const char *const ids[] = {"tv-1", "tv-2", "tv-10"};
+
+    for (size_t i = 0; i < 3; i++) {
+        bar_node(ids[i])->fault = i < screens ? YK_FAULT_PACKET_LOSS : YK_FAULT_NONE;
+    }
+    pass(time);
+}
+
+#define LOSS_OF_SAT "packet-loss sat / tv-1 tv-2 tv-10"
+
+START_TEST(loss_that_screens_report_one_after_another_is_one_alert)
+{
+    open_with_three_hosts();
+    lose(1, 4 * YK_SECOND);
+    lose(2, 4 * YK_SECOND);
+    lose(3, NOTICED);
+    POSTED("problem " LOSS_OF_SAT);
+    ck_assert_ptr_nonnull(strstr(last_text(), "the source's switch port"));
+    lose(2, 15 * YK_SECOND);
+    lose(1, 15 * YK_SECOND);
+    POSTED("");
+    lose(0, ENDED);
+    POSTED("resolved " LOSS_OF_SAT);
+    ENTRIES("root", LOSS_OF_SAT " ended");
+}
+END_TEST
+
+START_TEST(blame_that_moves_back_and_forth_repeats_and_ends_no_alert)
+{
+    open_with_three_hosts();
+    lose(1, NOTICED);
+    POSTED("problem packet-loss tv-1 / tv-1");
+    lose(3, MINUTE);
+    POSTED("problem " LOSS_OF_SAT);
+    for (int i = 0; i < 8; i++) {
+        lose(1 + i % 2, MINUTE);
+        lose(3, MINUTE);
+    }
+    trace_restart();
+    pass(MINUTE);
+    POSTED("");
+    lose(0, ENDED);
+    POSTED("resolved packet-loss tv-1 / tv-1, resolved " LOSS_OF_SAT);
+    ENTRIES("root", "packet-loss tv-1 / tv-1 ended, " LOSS_OF_SAT " ended");
+}
+END_TEST
+
+START_TEST(loss_that_stays_at_one_screen_becomes_that_screens_alert)
+{
+    open_with_three_hosts();
+    lose(3, NOTICED);
+    POSTED("problem " LOSS_OF_SAT);
+    lose(1, 9 * MINUTE);
+    POSTED("");
+    pass(2 * MINUTE);
+    POSTED("problem packet-loss tv-1 / tv-1, resolved " LOSS_OF_SAT);
+}
+END_TEST
+
+START_TEST(a_sources_log_entry_delays_no_alert_of_a_screen)
+{
+    open_with_three_hosts();
+    bar.alert_after = MINUTE;
+    trace_restart();
+    lose(3, NOTICED);
+    lose(1, MINUTE + 5 * YK_SECOND);
+    POSTED("problem packet-loss tv-1 / tv-1");
+    ENTRIES("root", LOSS_OF_SAT " open");
+}
+END_TEST
+
+START_TEST(a_source_that_only_the_server_does_not_hear_is_one_alert_without_screens)
+{
+    open_site();
+    bar_node("sat")->is_unheard = true;
+    pass(NOTICED);
+    POSTED("problem unheard sat / ");
+    ck_assert_ptr_null(strstr(last_text(), "offline"));
+    for (int i = 0; i < 3; i++) { /* without a screen, nothing shows that it runs */
+        bar_wait(bar_call(SWITCH("anna", "tv-*", "news")));
+        pass(MINUTE);
+        bar_wait(bar_call(SWITCH("anna", "tv-*", "sat")));
+        pass(MINUTE);
+    }
+    POSTED("");
+    bar_node("sat")->is_unheard = false;
+    pass(ENDED);
+    POSTED("resolved unheard sat / ");
+}
+END_TEST
+
+START_TEST(a_source_that_dies_is_reported_without_a_further_delay)
+{
+    open_site();
+    bar_power("sat", false);
+    pass(YK_PEER_TIMEOUT + AFTER + YK_SECOND);
+    POSTED("problem offline sat / tv-1 tv-2 tv-10");
+}
+END_TEST
+
 START_TEST(an_empty_source_is_no_problem_until_a_screen_shows_it)
 {
     open_site();
@@ -657,6 +776,12 @@ int main(void)
         a_minor_fault_joins_the_one_alert_of_its_dead_host,
         a_fault_that_flaps_between_minor_and_major_alerts_once,
         a_silenced_device_has_neither_kind_of_alert,
+        loss_that_screens_report_one_after_another_is_one_alert,
+        blame_that_moves_back_and_forth_repeats_and_ends_no_alert,
+        loss_that_stays_at_one_screen_becomes_that_screens_alert,
+        a_sources_log_entry_delays_no_alert_of_a_screen,
+        a_source_that_only_the_server_does_not_hear_is_one_alert_without_screens,
+        a_source_that_dies_is_reported_without_a_further_delay,
         an_empty_source_is_no_problem_until_a_screen_shows_it,
         a_failed_schedule_is_an_alert_until_it_runs_or_is_disabled,
         a_database_that_fails_is_one_alert_also_if_it_never_opened,

@@ -78,8 +78,11 @@ static struct common find_common(const struct yk_control *control,
         const struct yk_alert_finding *found = &report->members[i]->found;
         const char *code = yk_fault_info(found->fault)->code;
         const char *detail = yk_fault_info(found->cause)->detail;
-        const char *remedy = yk_general_remedy(control, found->cause, on_box);
-        const char *host = found->is_offline && !yk_fault_is(found->fault, YK_IS_CUT_OFF)
+        const char *remedy = found->own_remedy != NULL
+                                 ? found->own_remedy
+                                 : yk_general_remedy(control, found->cause, on_box);
+        const char *host = found->is_offline && !yk_fault_is(found->fault, YK_IS_CUT_OFF) &&
+                                   found->fault != YK_FAULT_UNHEARD
                                ? yk_host_of(control, yk_problem_key(report->members[i]))
                                : NULL;
 

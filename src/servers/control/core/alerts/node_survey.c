@@ -22,6 +22,7 @@ static void set_cause(struct yk_alert_finding *finding, const struct yk_device *
 
     finding->fault = verdict->fault;
     finding->cause = yk_verdict_cause(verdict);
+    finding->own_remedy = verdict->remedy;
     finding->group = yk_problem_group_key(&group);
 }
 
@@ -64,6 +65,34 @@ static void note_verdict(struct yk_control *control, struct yk_tracker *tracker,
     finding->is_shown |= device->role == YK_ROLE_CONSUMER;
     if (yk_verdict_is_problem(verdict) && device->role == YK_ROLE_CONSUMER) {
         json_array_append_new(finding->screens, json_string(yk_device_id(device)));
+    }
+}
+
+/* Screens begin and end their reports of loss at different times, so the blame moves between them
+ * and their source. That ends no report, and the source's covers its screens for a while. */
+static void note_loss(const struct yk_control *control, struct yk_tracker *tracker,
+                      const struct yk_device *device, const struct yk_node_verdict *verdict)
+{
+    if (verdict->fault != YK_FAULT_PACKET_LOSS || device->role != YK_ROLE_CONSUMER) {
+        return;
+    }
+
+    const struct yk_peer *peer = yk_peers_find(&control->observer.site.peers, &device->entry.id);
+    const char *own_key = YK_NODE_KEY(yk_device_id(device), verdict->fault);
+    const char *source_key = YK_NODE_KEY(peer->pairing.producer.text, verdict->fault);
+    struct yk_tracked *own = yk_problem_find(tracker, own_key);
+    struct yk_tracked *source = yk_problem_find(tracker, source_key);
+
+    if (verdict->owner == YK_BLAME_SOURCE) {
+        source->lossy_at = control->now;
+        if (own != nullptr) {
+            yk_tracker_note(tracker, own_key, YK_SUBJECT_NODE, YK_PROBLEM_EXCUSED);
+        }
+    } else if (source != nullptr && source->lossy_at != 0 &&
+               control->now - source->lossy_at < YK_PROBLEM_MEMORY &&
+               (source->is_reported[YK_OUTLET_LOG] || source->is_reported[YK_OUTLET_ALERTS])) {
+        yk_tracker_note(tracker, source_key, YK_SUBJECT_NODE, YK_PROBLEM_EXCUSED);
+        own->found.stand_in = source;
     }
 }
 
@@ -237,6 +266,7 @@ void yk_survey_nodes(struct yk_control *control, struct yk_tracker *tracker, boo
         }
         if (verdict.fault != YK_FAULT_NONE && !yk_is_removed(control, verdict.node.text)) {
             note_verdict(control, tracker, *at, &verdict);
+            note_loss(control, tracker, *at, &verdict);
         }
         note_browser(control, tracker, *at, &verdict);
         note_disk(control, tracker, *at, &verdict, waits_for_screen);

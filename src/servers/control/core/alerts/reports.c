@@ -188,8 +188,10 @@ static bool is_candidate(const struct yk_tracker *tracker, const struct yk_track
                          enum yk_alert_outlet outlet)
 {
     const struct yk_tracked *major = yk_problem_major(tracker, problem);
+    const struct yk_tracked *stand_in = problem->found.stand_in;
 
     return problem->state == YK_PROBLEM_FAILING && !problem->is_reported[outlet] &&
+           (stand_in == NULL || !stand_in->is_reported[outlet]) &&
            (major == NULL || !major->is_reported[outlet]) &&
            (outlet == YK_OUTLET_LOG ? problem->found.subject != YK_SUBJECT_SCHEDULE
                                     : !problem->is_silenced);

@@ -33,11 +33,14 @@ struct yk_alert_finding {
 
     /* Nodes only. */
     enum yk_fault fault;
-    enum yk_fault cause; /* see yk_verdict_cause */
-    bool is_offline;     /* and its host may be too */
-    bool is_stopped;     /* it is offline because it was shut down in order */
-    bool is_shown;       /* a screen is paired with it, even one that is off */
-    bool is_idle;        /* an unneeded input without a signal, which is no fault for alerts */
+    enum yk_fault cause;    /* see yk_verdict_cause */
+    const char *own_remedy; /* the verdict's `remedy` */
+    /* While that problem has an open report, this one gets none. */
+    const struct yk_tracked *stand_in;
+    bool is_offline; /* and its host may be too */
+    bool is_stopped; /* it is offline because it was shut down in order */
+    bool is_shown;   /* a screen is paired with it, even one that is off */
+    bool is_idle;    /* an unneeded input without a signal, which is no fault for alerts */
 
     /* Other subjects only. */
     const char *code; /* static */
@@ -61,6 +64,7 @@ struct yk_tracked {
     enum yk_problem_state state;
     yk_time failed_at, recovered_at; /* most recently */
     yk_time busy_at;                 /* the last survey in which it was not idle */
+    yk_time lossy_at;                /* the last survey that blamed it for packet loss; 0: none */
     unsigned failures;
     yk_time longest_gap; /* between two of them */
     bool was_unneeded;   /* in the previous survey */
