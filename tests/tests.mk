@@ -24,11 +24,15 @@ TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vec
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
 .PHONY: tests test-programs check check-dev check-quick check-run check-all soak model
+.PHONY: check-more check-more-run check-programs check-more-programs
 .PHONY: check-format check-pure check-layers check-gen
 .PHONY: screen-test screen-basics browser pictures control-test recovery-test venue-test relay-test gateway-test
 .PHONY: present-test try-test lab debian-test devices-test devices-armhf
 
-tests: $(UNIT_TESTS) $(TEST_MODULES) $(TEST_TOOLS) $(CORPUS_PROGRAMS) $(SIM) $(SIM_CONTROL) $(SCALE) $(BENCH_PROGRAMS)
+NETWORK_HELPERS := $(TEST_MODULES) $(TEST_TOOLS) $(UPGRADE_HELPERS)
+check-programs: $(NETWORK_HELPERS) $(UNIT_TESTS) $(SIM) $(SIM_CONTROL) $(SIM_FOLDER)
+check-more-programs: $(NETWORK_HELPERS) $(CORPUS_PROGRAMS) $(SCALE)
+tests: check-programs check-more-programs $(BENCH_PROGRAMS)
 
 screen-test: screen encoder gateway preview web deb ## test: test playback with real video on an X server
 	$(Q)tools/deps screen-test
@@ -40,9 +44,13 @@ screen-basics: ## test: run single video tests without building packages first: 
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(addprefix $(BUILD)/yoke-,player.so encoder gateway web) $(TEST_PRELOADS) $(SOUND_CARD) $(OLD_PATTERN)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run $(or $(TESTS),$(error name the tests, as in TESTS=media_capture; make screen-test runs all))
 
-check: ## test: run the unit, vector and network tests, and print the totals [FAIL_FAST=1]
+check: ## test: run the unit tests, the vectors and a few network tests, and print the totals [FAIL_FAST=1]
 	$(Q)tools/deps check
 	$(Q)$(MAKE) $(SUBMAKE_FLAGS) check-run
+
+check-more: ## test: run the other network and upgrade tests, the fuzzers' corpus and the scale test [FAIL_FAST=1]
+	$(Q)tools/deps check
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) check-more-run
 
 check-dev: test-programs ## test: check the source tree, the benchmarks and the test tools, and simulate more seeds
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run $(or $(STAGES),--dev)
@@ -63,8 +71,12 @@ check-quick: ## test: run only the source checks and the unit tests
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run check-pure layers gen man docs protocol silent mutants unit
 
 # In a whole run, tests/run builds the other test programs while the network tests wait.
-check-run: programs $(if $(STAGES)$(SAN)$(filter 1,$(FAIL_FAST)),tests,$(TEST_MODULES) $(TEST_TOOLS) $(UPGRADE_HELPERS))
+IN_TURN := $(SAN)$(filter 1,$(FAIL_FAST))
+check-run: programs $(if $(STAGES),tests,$(if $(IN_TURN),check-programs,$(NETWORK_HELPERS)))
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run $(STAGES)
+
+check-more-run: programs $(if $(IN_TURN),check-more-programs,$(NETWORK_HELPERS))
+	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/run --more
 
 check-all: ## test: run all suites, including virtual machines, ARM, mutants, three Debian releases (over 12 hours)
 	$(Q)tests/all --long
@@ -220,7 +232,8 @@ $(BUILD)/tests/unit/%.o: tests/unit/%.c VERSION
 $(UNIT_SOURCES:%.c=$(BUILD)/%.o): OPT = -O0
 $(UNIT_SOURCES:%.c=$(BUILD)/%.o): HARDEN = -fstack-protector-strong
 # gold links the many test programs in less than half the time. It cannot load the plugin of a downloaded compiler.
-TEST_LINKER := $(if $(SAN)$(IS_CLANG),,$(if $(wildcard /usr/bin/$(MACHINE)-ld.gold),$(if $(filter x86_64-%,$(MACHINE)),-fuse-ld=gold -fno-use-linker-plugin)))
+# A compiler's own triplet may name another vendor than Debian's does.
+TEST_LINKER := $(if $(SAN)$(IS_CLANG),,$(if $(wildcard /usr/bin/x86_64-linux-gnu-ld.gold),$(if $(filter x86_64-%,$(MACHINE)),-fuse-ld=gold -fno-use-linker-plugin)))
 $(foreach test,$(UNIT_SOURCES:.c=),$(eval $(BUILD)/tests/$(notdir $(test)): $(BUILD)/$(test).o))
 # An agent looks for this program in its own folder.
 $(BUILD)/tests/test_usbip_link $(BUILD)/tests/test_input_driver: $(BUILD)/tests/yoke-usb-link

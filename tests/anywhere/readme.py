@@ -1,4 +1,4 @@
-"""The README's `make demo` and `make check`, whole, in a checkout without a build."""
+"""The README's `make demo` and `make check`, and `make check-more`, in a checkout without a build."""
 
 import case
 from elsewhere import EARLY, LATE, LIMIT_S, Checkout
@@ -16,7 +16,8 @@ def run_readme(lab: Lab, date: str) -> None:
     output = checkout.run("make demo")
     case.true("The screen plays player-1" in output, output)
     case.true("before this program was built" not in output and "Clock skew" not in output, output)
-    print_skips_and_totals(checkout.run("make check"))
+    for target in ("check", "check-more"):
+        print_skips_and_totals(checkout.run(f"make {target}"))
     case.equal([str(path) for path in home.rglob("*") if path.is_file()], [], "files outside the checkout")
 
 
@@ -32,6 +33,7 @@ def test_under_gvisor(lab: Lab) -> None:
     checkout = Checkout(lab)
     checkout.run("make test-programs")  # gVisor compiles several times slower
     print_skips_and_totals(checkout.run_in_gvisor("sh -c 'make demo && make check'"))
+    print_skips_and_totals(checkout.run_in_gvisor("make check-more"))
 
 
 for each in (test_before_the_sources_date, test_after_2038, test_under_gvisor):

@@ -182,12 +182,13 @@ def run_chosen(suite, tests, workers, only_light):
     yield from run_together(suite, {t: tests[t] for t in tests if t not in together}, 1)
 
 
-def run_all(folder, names, workers, only_light):
+def run_all(folder, names, workers, only_light, is_exact=False, excludes=False):
     if not (problem := lab.namespace_problem()):
         lab.enter()
     tests = all_tests(folder)
-    chosen = {t: tests[t] for t in tests if not names or any(is_named(folder, t, n) for n in names)}
-    if unknown := [n for n in names if not any(is_named(folder, t, n) for t in tests)]:
+    named = {n: [t for t in tests if (t == n if is_exact else is_named(folder, t, n))] for n in names}
+    chosen = {t: tests[t] for t in tests if not names or any(t in found for found in named.values()) != excludes}
+    if unknown := [n for n in names if not named[n]]:
         print(f"FAIL {folder.name}: no test is named like {' or '.join(unknown)}; see --list")
         print("0 passed, 1 failed, 0 skipped")
         return 1
@@ -216,6 +217,9 @@ def main(program, workers, only_light=False):
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--list", action="store_true", help="only the names")
     parser.add_argument("--workers", type=int, default=workers)
+    choice = parser.add_mutually_exclusive_group()
+    choice.add_argument("--exactly", action="store_true", help="each name is a test's whole name")
+    choice.add_argument("--except", dest="excludes", action="store_true", help="run what --exactly leaves out")
     parser.add_argument("names", nargs="*")
     args = parser.parse_args()
     if args.workers < 1:
@@ -223,4 +227,4 @@ def main(program, workers, only_light=False):
     if args.list:
         print("\n".join(all_tests(folder)))
         return 0
-    return run_all(folder, args.names, args.workers, only_light)
+    return run_all(folder, args.names, args.workers, only_light, args.exactly or args.excludes, args.excludes)

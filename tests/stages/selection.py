@@ -64,7 +64,7 @@ def affected(stage: Stage, path: str, focus: dict[str, str]) -> set[str] | None:
 def since(stages: list[Stage], focus: dict[str, str], commit: str, changed: list[str]) -> Selection:
     """Each path must be in some row. Of a stage that has steps, only steps are chosen."""
     chosen: Selection = {}
-    divided = {stage.step_of for stage in stages}
+    divided = {name for stage in stages for name in stage.step_of.split()}
     for stage in (stage for stage in stages if stage.name not in divided):
         found = {path: affected(stage, path, focus) for path in changed}
         names = sorted(set().union(*filter(None, found.values())))

@@ -19,7 +19,7 @@ class Stage:
     subject: str = ""  # those of its paths that always select all its tests
     long: bool = False  # not part of .ci/run
     group: str = ""  # a second name for --only
-    step_of: str = ""  # the stage that runs it in a full run; this row serves --only and --since
+    step_of: str = ""  # the stages that run it in a full run; this row serves --only and --since
 
     default: str = ""
     lister: str = ""  # a command that prints the names of its tests; needed to resume within the stage

@@ -36,7 +36,7 @@ SUBJECTS = {
 
 
 def check(name: str, paths: str, step: str = "", packages: str = "check", **more: Any) -> Stage:
-    """A step of `make check`."""
+    """A step of `make check`, unless `step_of` says otherwise."""
     tests = " -- {tests}" if more.pop("takes_tests", "lister" in more) else ""
     return Stage(name, f"tests/run {step or name}{tests}", packages, paths, **{"step_of": "check", **more})
 
@@ -176,7 +176,7 @@ STAGES = [
     ),
     dev(
         "stages",
-        "tests/stages/* tests/lib/unittests.py tests/all docs/testing.md",
+        "tests/stages/* tests/lib/unittests.py tests/all tests/run tests/lib/short_selection.py docs/testing.md",
         packages="ci",
         takes_tests=True,
         nice=19,
@@ -184,9 +184,19 @@ STAGES = [
     ),
     dev("runners", "tests/runners/* tests/run tests/sim/run tests/lib/*", takes_tests=True),
     dev("bench", f"{CODE} !src/drivers/* bench/* tests/lib/* tests/preload/*", goals=f"{PROGRAMS} $(BENCH_PROGRAMS)"),
+    # The steps of `make check-more`. They mostly wait, so they run beside those of `make check`.
+    Stage(
+        "check-more",
+        "tests/run --more",
+        "ci",
+        scans="*",
+        goals="programs check-more-programs",
+        nice=0,
+        shares_session=True,
+    ),
     # The README's test command.
     Stage("check", "make check", "ci", scans="*"),
-    check("scale", f"{CORE} tests/scale/* tests/sim/*", goals="$(SCALE)"),
+    check("scale", f"{CORE} tests/scale/* tests/sim/*", goals="$(SCALE)", step_of="check-more"),
     check("sim", SIM, goals="$(SIM) $(SIM_CONTROL) $(SIM_FOLDER)"),
     check(
         "unit",
@@ -203,18 +213,27 @@ STAGES = [
         subject=PROGRAM_FOLDERS,
         takes_tests=True,
         goals="$(or $(addprefix $(BUILD)/corpus/,$(patsubst fuzz_%,%,{tests})),$(CORPUS_PROGRAMS))",
+        step_of="check-more",
     ),
     check("vectors", f"{CORE} tests/vectors/* tests/lib/* docs/protocol.md", goals="$(BUILD)/tests/verdict"),
-    check("wireshark", "docs/wireshark/* tests/wireshark/* tests/vectors/* tests/lib/*", packages="ci"),
-    check("systemd", "systemd/* tests/systemd/* tests/lib/skips.py docs/install/systemd.md"),
+    check(
+        "wireshark",
+        "docs/wireshark/* tests/wireshark/* tests/vectors/* tests/lib/*",
+        packages="ci",
+        step_of="check-more",
+    ),
+    check("systemd", "systemd/* tests/systemd/* tests/lib/skips.py docs/install/systemd.md", step_of="check-more"),
     check("loopback-demo", DEMO, packages="demo", goals="agent-programs"),
-    check("upgrade", UPGRADE, packages="ci", goals=UPGRADE_PROGRAMS, **suite("tests/upgrade")),
+    check(
+        "upgrade", UPGRADE, packages="ci", goals=UPGRADE_PROGRAMS, step_of="check check-more", **suite("tests/upgrade")
+    ),
     check(
         "netns",
         f"{CODE} {RIGS} {INSTALLED} docs/man/* examples/*.json tests/netns/* tests/vectors/* tools/demo* "
         "docs/operate/monitoring.md",
         packages="ci",
         goals=PROGRAMS,
+        step_of="check check-more",
         **suite("tests/netns"),
     ),
     Stage(
@@ -224,7 +243,7 @@ STAGES = [
         BROWSER,
         **suite("tests/browser"),
         nice=0,
-        waits_for="sim-more",
+        waits_for="sim-more check-more",
     ),
     # In the background, because it mostly waits for boxes to start and to fall silent.
     Stage(
@@ -326,7 +345,9 @@ STAGES = [
     ),
     Stage("build-instrumented", f"make {JOBS} {SAN} programs tests", "check", long=True, is_setup=True),
     Stage("cover", "make cover", "check", f"{SIM} {UNIT} tests/cover*", long=True),
-    Stage("check-instrumented", f"make {SAN} check STAGES='{{tests}}'", "ci", scans="*", long=True),
+    Stage(
+        "check-instrumented", f"make {SAN} check STAGES='{{tests}}'", "ci", scans="*", long=True, default="--product"
+    ),
     Stage(
         "control-instrumented",
         f"make {SAN} control-test TESTS='{{tests}}'",
