@@ -61,6 +61,20 @@ def test_lost_datagrams_are_repaired_and_counted(lab, **members):
     expect_repair(*start_screen(lab, **members))
 
 
+class SecondScreen(Screen):
+    name, node = "second", "screen-2"
+
+
+def test_loss_at_both_screens_of_a_source_is_the_sources_problem(lab):
+    first, decoder = start_screen(lab)
+    second = SecondScreen(lab, has_agent=True)
+    case.pair(case.decoder(lab, second.node, second.host, driver=DRIVER), second.node, "enc")
+    for screen, problem in ((first, "screen-1: Packet loss; affects 1"), (second, "enc: Packet loss; affects 2")):
+        drop(screen.host, "numgen random mod 3 0")
+        wait_for(problem, lambda: problem in decoder.yoke("list").out, explain=lambda: decoder.yoke("list").out)
+    case.true("the source's switch port" in case.exits(decoder.yoke("why", "enc"), 1, "why").out, "the remedy")
+
+
 def test_a_picture_that_loss_freezes_does_not_blame_the_source(lab):
     screen, decoder = start_screen(lab)
     drop(screen.host, "udp length > 1000")
