@@ -147,6 +147,30 @@ def test_a_host_whose_agents_were_stopped_is_one_problem(lab: Lab) -> None:
         expect_one_row(anna, f"Host {address} Offline: agent stopped")
 
 
+def test_the_problems_follow_the_blame_for_loss_and_for_an_unheard_source(lab: Lab) -> None:
+    venue = Venue(lab, {"Lobby": ["Door"]}, [], real=False)
+    rack, _ = add_rack(lab, venue)
+    source = Crowd(lab.host("encoder"))
+    source.add("sat", "producer", "Satellite")
+    venue.control.wait_heard("sat")
+    venue.control.offer("sat")
+    venue.control.switch(["lobby-door", "tv-1"], "sat")
+    with venue.page() as anna:
+        for crowd, screen in ((venue.crowd, "lobby-door"), (rack, "tv-1")):
+            crowd.fail(screen, "active", "packets are lost", ["packet-loss"])
+        wait_one_problem(anna, 2)
+        anna.wait_text("#problems .card", "the source's switch port")
+        keep(anna, "lossy-source")
+        for crowd, screen in ((venue.crowd, "lobby-door"), (rack, "tv-1")):
+            crowd.fail(screen, "active", "playing", [])
+        source.silence()
+        anna.keys("Escape")
+        anna.tab("devices")
+        anna.wait_text("body", "Not heard")
+        anna.wait("nothing is called offline", lambda: "offline" not in anna.text("main").lower())
+        keep(anna, "unheard-source")
+
+
 def test_a_dead_host_includes_the_screens_of_its_source_and_outlasts_a_restart(lab: Lab) -> None:
     venue = Venue(lab, {"Lobby": ["Door"]}, [], real=False)
     rack, _ = add_rack(lab, venue, "sat")
@@ -154,11 +178,11 @@ def test_a_dead_host_includes_the_screens_of_its_source_and_outlasts_a_restart(l
     venue.control.switch(["lobby-door"], "sat")
     with venue.page(rooms=["Patio", "Lobby"]) as anna:
         rack.silence()
+        venue.crowd.fail("lobby-door", "pending", "no source", [])
         wait_one_problem(anna, 5)
     equal(venue.control.process.end(), 0, "the server's exit status")
     venue.control.start()
     venue.control.wait_heard("lobby-door")
-    venue.crowd.fail("lobby-door", "pending", "no source", [])
     with venue.page("Marc") as marc:
         wait_one_problem(marc, 13)
         marc.keys("Escape")

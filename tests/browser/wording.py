@@ -126,7 +126,7 @@ def test_a_state_has_the_same_colour_and_words_on_every_tab(lab):
         anna.wait_text("#problems summary", "3 problems")  # TV 6 is switched off
         audit_sizes(anna, "tiles")
         anna.select("bar-tv-5")
-        anna.wait_hint("is not reaching this screen. Check that the source is sending")
+        anna.wait_hint("is not reaching this screen. Check the screen's uplinks")
         anna.wait_hint("Showing the fallback, Menu.")
         anna.tab("grid")
         for number, (colour, _, words, _) in states.items():

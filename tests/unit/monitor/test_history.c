@@ -500,6 +500,7 @@ START_TEST(a_node_that_dies_in_a_gap_is_told_afterwards)
     start_on(1, 2);
     set_cable(false);
     cam.role = YK_ROLE_NONE;
+    set(&tv, YK_STATE_PENDING, YK_FAULT_SOURCE_UNREACHABLE);
     pass(20);
     set_cable(true);
     pass(7);
@@ -507,6 +508,7 @@ START_TEST(a_node_that_dies_in_a_gap_is_told_afterwards)
                       "tv meanwhile: Source offline: cam is offline [source-offline]\n");
     pass(20);
     cam.role = YK_ROLE_PRODUCER;
+    set(&tv, YK_STATE_ACTIVE, YK_FAULT_NONE);
     pass(1);
     expect("cam back\ntv shows cam again\n");
     stop();
