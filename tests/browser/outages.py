@@ -166,7 +166,7 @@ def test_the_problems_follow_the_blame_for_loss_and_for_an_unheard_source(lab: L
         source.silence()
         anna.keys("Escape")
         anna.tab("devices")
-        anna.wait_text("body", "Not heard")
+        anna.wait_text("body", "No contact")
         anna.wait("nothing is called offline", lambda: "offline" not in anna.text("main").lower())
         keep(anna, "unheard-source")
 

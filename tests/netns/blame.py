@@ -27,7 +27,7 @@ def test_an_unheard_source_is_offline_only_when_it_dies(lab):
         {id: (device["verdict"] or {}).get("code") for id, device in control.devices().items()}, wanted, "the server's"
     )
     for at, words, status, text in (
-        (dark, ["why"], 1, "sport: Not heard; affects 0 screens"),
+        (dark, ["why"], 1, "sport: No contact; affects 0 screens"),
         (dark, ["why", "tv-1"], 1, "although tv-2 plays it"),
         (dark, ["why", "tv-2"], 0, "although tv-2 plays it"),
         (dark, ["list"], 0, "unheard"),

@@ -130,7 +130,7 @@ START_TEST(a_source_that_another_screen_plays_is_not_offline)
 {
     begin();
     isolate();
-    PROBLEMS("tv-1: Network fault; affects 1 screen: tv-1 | sky: Not heard; affects 0 screens");
+    PROBLEMS("tv-1: Network fault; affects 1 screen: tv-1 | sky: No contact; affects 0 screens");
     ck_assert_str_eq(yk_state_label(peers, peer_of("sky")), "unheard");
     HAS(trouble("tv-1"), "it does not hear sky; check that the switches");
     HAS(why("tv-1", YK_ARRIVAL_SOME),
