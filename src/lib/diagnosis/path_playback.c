@@ -126,8 +126,7 @@ static bool check_stream(struct yk_walk *walk)
         return yk_walk_broken(
             walk, "stream", next_step(walk, next),
             "no packets received in %s: %sa switch with IGMP snooping is not forwarding the "
-            "stream, "
-            "or this host's firewall drops it%s%s%s",
+            "stream, or this host's firewall drops it%s%s%s",
             time, walk->checks->verdict.remedy != nullptr ? "" : "the source is not sending, ",
             yk_peer_place(walk->producer).network != YK_OWN_NETWORK
                 ? "; it comes from another network, so check the multicast routes and its TTL"
