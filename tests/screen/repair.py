@@ -69,9 +69,13 @@ def test_loss_at_both_screens_of_a_source_is_the_sources_problem(lab):
     first, decoder = start_screen(lab)
     second = SecondScreen(lab, has_agent=True)
     case.pair(case.decoder(lab, second.node, second.host, driver=DRIVER), second.node, "enc")
-    for screen, problem in ((first, "screen-1: Packet loss; affects 1"), (second, "enc: Packet loss; affects 2")):
+
+    def lose_at(screen, problem):
         drop(screen.host, "numgen random mod 3 0")
         wait_for(problem, lambda: problem in decoder.yoke("list").out, explain=lambda: decoder.yoke("list").out)
+
+    lose_at(first, "screen-1: Packet loss; affects 1")
+    lose_at(second, "enc: Packet loss; affects 2")
     case.true("the source's switch port" in case.exits(decoder.yoke("why", "enc"), 1, "why").out, "the remedy")
 
 
