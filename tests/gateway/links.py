@@ -75,6 +75,7 @@ def test_a_code_in_the_path_is_only_redirected(lab):
         )
         response = request(tablet, screen, f"/%23{code}")
         case.equal((response.status, response.getheader("Location")), (301, f"./#{code}"), "an escaped #")
+        case.equal(request(tablet, screen, f"/%23{code}/").getheader("Location"), f"../#{code}/", "with a slash")
     case.equal(reader.report(), 200, "the open page keeps the screen")
 
 
@@ -92,7 +93,7 @@ def a_link_opens_as_other_programs_pass_it_on(patio, tablet):
     link = patio.screen.link
     escaped = link.replace("#", "%23")
     endings = ("?t=1700000000", "#qr", "?utm_source=" + "x" * 200)
-    for url in (escaped, f"{escaped}?t=1", link.replace("#", "?t=1#"), *(link + ending for ending in endings)):
+    for url in (escaped, f"{escaped}?t=1", f"{escaped}/", link.replace("#", "?t=1#"), *(link + end for end in endings)):
         tablet.open("about:blank")
         tablet.open(url)
         tablet.wait(f"a result for {url}", lambda: tablet.run("return document.body.dataset.state") != "connecting")

@@ -118,18 +118,14 @@ static void begin_stream(struct connection *connection)
 /* ---- any content */
 
 /* Some mail filters and QR scanners escape a link's "#", so that its fragment arrives as the path.
- * Only a relative target stays below a proxy's prefix, and only if the path has no second slash. */
-static bool has_escaped_fragment(const char *path)
-{
-    return strncmp(path, ESCAPED_FRAGMENT, strlen(ESCAPED_FRAGMENT)) == 0 &&
-           strrchr(path, '/') == path;
-}
-
+ * Only a relative target stays below a proxy's prefix. */
 static void redirect_to_fragment(struct yk_http_request *request)
 {
+    const char *fragment = request->path + strlen(ESCAPED_FRAGMENT);
     char target[256];
 
-    snprintf(target, sizeof target, "./#%s", request->path + strlen(ESCAPED_FRAGMENT));
+    snprintf(target, sizeof target, "%s/#%s", strchr(fragment, '/') != nullptr ? ".." : ".",
+             fragment);
     response_answer(request, MHD_HTTP_MOVED_PERMANENTLY, "text/plain", "",
                     (const char *const[]){"Location", target});
 }
@@ -163,7 +159,8 @@ static struct MHD_Response *route(struct connection *connection)
     if (content->authority != NULL && is_reading(request) &&
         strcmp(request->path, YK_HTTP_AUTHORITY_PATH) == 0) {
         response_answer(request, MHD_HTTP_OK, YK_HTTP_AUTHORITY_TYPE, content->authority, NULL);
-    } else if (is_reading(request) && has_escaped_fragment(request->path)) {
+    } else if (is_reading(request) &&
+               strncmp(request->path, ESCAPED_FRAGMENT, strlen(ESCAPED_FRAGMENT)) == 0) {
         redirect_to_fragment(request);
     } else if (content->call != NULL) {
         content->call(content->owner, request);
