@@ -267,7 +267,7 @@ def test_faults_and_refusals_are_said_in_words(lab):
         anna.wait_text(f"{tv(4)}[data-tone=red]", "No picture Screen offline")
         hints(anna, tv(4), hint="Offline since HH:MM. Check its power and network cable.")
         anna.does(satellite(3), answer="Bar TV 4: offline, will switch when it reconnects")
-        hints(anna, tv(4), hint="It will switch if it reconnects by ")
+        hints(anna, tv(4), hint="It will switch when it reconnects.")
         venue.agents["bar-tv-4"].start()
         anna.wait_hint("Bar TV 4 Showing Satellite 3.")
         venue.crowd.stop("odd")

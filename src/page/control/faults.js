@@ -101,7 +101,7 @@ function faultText(screen) {
     case "network-cut-off":
     case "relay-down":
       return screen.asked && !droppedText(screen)
-        ? `${deviceFaultText(screen)} It will switch if it reconnects by ${timeText(screen.asked.at + DAY_S)}.`
+        ? `${deviceFaultText(screen)} It will switch when it reconnects.`
         : deviceFaultText(screen);
     case "source-offline":
       return screen.verdict.uncontrolled

@@ -119,7 +119,7 @@ START_TEST(a_value_that_only_a_state_has_shown_is_corrected)
 }
 END_TEST
 
-START_TEST(a_promise_that_expires_is_sent)
+START_TEST(a_promise_is_sent_until_a_newer_intent_ends_it)
 {
     open_page();
     trace_switch_off("tv-1");
@@ -129,10 +129,11 @@ START_TEST(a_promise_that_expires_is_sent)
     for (size_t i = 0; i < BAR_NODES; i++) {
         bar_power(bar.nodes[i].id, false);
     }
-    bar.now += YK_INTENT_CACHE_TTL - 20 * YK_SECOND;
+    bar.now += 2 * YK_INTENT_CACHE_TTL;
     bar_pass(10 * YK_SECOND);
     ck_assert(json_is_object(json_object_get(newest("screen", "tv-1"), "asked")));
-    bar_pass(20 * YK_SECOND);
+    bar_pair("tv-1", "news");
+    bar_pass(2 * YK_SECOND);
     ck_assert(json_is_null(json_object_get(newest("screen", "tv-1"), "asked")));
 }
 END_TEST
@@ -146,7 +147,7 @@ int main(void)
         ages_are_sent_once_a_minute,
         the_site_is_sent_although_it_was_never_edited,
         a_value_that_only_a_state_has_shown_is_corrected,
-        a_promise_that_expires_is_sent,
+        a_promise_is_sent_until_a_newer_intent_ends_it,
         NULL,
     };
 

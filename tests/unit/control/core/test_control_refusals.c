@@ -240,14 +240,14 @@ START_TEST(a_setting_that_was_reset_or_given_up_does_not_return)
 {
     open_bar();
     CALL("root PUT /schedules/close {'enabled':false}", "ok");
-    CALL(SET("tv-2", "'volume':40,'mute':true"), "tv-2 mute=true volume=40 saved");
+    CALL(SET("tv-2", "'power':'on','mute':true"), "tv-2 mute=true power=on saved");
     lose_settings("tv-2");
     bar_pass(YK_PEER_TIMEOUT + YK_SECOND);
     bar_set("tv-2", YK_SETTING_MUTE, "");
-    CALL(SET("tv-2", "'volume':90"), "tv-2 volume=90 waiting");
+    CALL(SET("tv-2", "'power':'off'"), "tv-2 power=off waiting");
     trace_reach("2027-01-17T08:00Z");
     start_nodes();
-    STATE("anna", "screens", "settings", "{} {\"volume\":40} {}");
+    STATE("anna", "screens", "settings", "{} {\"power\":\"on\"} {}");
 }
 END_TEST
 

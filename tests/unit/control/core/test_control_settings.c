@@ -173,8 +173,9 @@ START_TEST(an_offline_screen_gets_them_after_everything_has_restarted)
     restart_control();
     STATE("anna", "screens", "settings", "{\"volume\":3} {} {}");
     CALL("anna POST /undo", "tv-1 volume=null waiting");
+    CALL(SET("anna", "tv-1", "'power':'on'"), "tv-1 power=on waiting");
     bar_pass(25 * YK_HOUR);
-    STATE("anna", "screens", "asked_settings", "{} {} {}");
+    STATE("anna", "screens", "asked_settings", "{\"volume\":null} {} {}");
 }
 END_TEST
 

@@ -239,6 +239,8 @@ void yk_control_observed(struct yk_control *control)
         if (change->kind == YK_CHANGE_LOST || change->kind == YK_CHANGE_NODE_GONE ||
             change->kind == YK_CHANGE_RETURNED || change->kind == YK_CHANGE_NODE_NEW) {
             yk_device_heard_change(control, &change->id);
+            yk_control_wake_at(control,
+                               control->now + 1); /* a switch may have to wait for it now */
         }
     }
 }

@@ -1,6 +1,8 @@
 /* The stored form is {KEY: {stamp, value, request, panel, asked: {stamp, value, until_ms}}}. */
 #include "control/core/model/setting_state.h"
 
+#include "core/wire/times.h"
+
 struct yk_settings yk_settings_goal(const struct yk_setting_state *state)
 {
     struct yk_settings goal = state->confirmed;
@@ -23,13 +25,15 @@ json_t *yk_setting_state_write(const struct yk_control *control,
 
     YK_EACH_SETTING (key, keys) {
         json_t *entry = write_value(&state->confirmed, key);
+        /* Releases up to 0.11.0 need an end for each key. */
+        yk_time until =
+            key == YK_SETTING_POWER ? state->power_until : control->now + YK_INTENT_CACHE_TTL;
 
         json_object_set_new(entry, "request", json_integer(state->origins[key].request));
         json_object_set_new(entry, "panel", json_integer(state->origins[key].panel));
-        if (yk_setting_in(state->asked & ~YK_TV_CHANNEL, key) &&
-            control->now < state->asked_until) {
+        if (yk_setting_in(state->asked & ~YK_TV_CHANNEL, key) && control->now < until) {
             json_t *asked = write_value(&state->newest, key);
-            json_int_t left_ms = (json_int_t)((state->asked_until - control->now) / YK_MS);
+            json_int_t left_ms = (json_int_t)((until - control->now) / YK_MS);
 
             json_object_set_new(asked, "until_ms",
                                 json_integer(yk_control_wall_ms(control) + left_ms));
@@ -59,12 +63,14 @@ static void read_asked(const struct yk_control *control, struct yk_setting_state
     struct yk_settings asked = read_value(entry, key);
     json_int_t left_ms = yk_integer_of(entry, "until_ms") - yk_control_wall_ms(control);
 
-    if (left_ms > 0 && yk_settings_merge(&state->newest, &asked) != 0) {
-        yk_time left = yk_time_of_ms((uint64_t)left_ms);
-
-        state->asked |= YK_SETTING_BIT(key);
-        state->asked_until =
-            control->now + (left < YK_INTENT_CACHE_TTL ? left : YK_INTENT_CACHE_TTL);
+    if ((key == YK_SETTING_POWER && left_ms <= 0) ||
+        yk_settings_merge(&state->newest, &asked) == 0) {
+        return;
+    }
+    state->asked |= YK_SETTING_BIT(key);
+    if (key == YK_SETTING_POWER) {
+        state->power_until =
+            control->now + yk_earlier(yk_time_of_ms((uint64_t)left_ms), YK_INTENT_CACHE_TTL);
     }
 }
 

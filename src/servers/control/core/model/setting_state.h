@@ -16,7 +16,7 @@ struct yk_setting_state {
     struct yk_settings confirmed; /* as the node has announced them */
     struct yk_settings newest;    /* for each key the highest that was announced, heard or sent */
     yk_setting_set asked;         /* keys whose newest value is ours, and not confirmed yet */
-    yk_time asked_until;          /* when we give them up */
+    yk_time power_until;          /* when we give up an asked power; the other keys do not expire */
     struct yk_setting_origin origins[YK_SETTING_END];
 
     /* Not saved. */
@@ -28,8 +28,8 @@ struct yk_setting_state {
     yk_time send_at, pause;        /* of the next copy; `send_at` 0: none is scheduled */
     yk_time send_until;            /* copies go on until then, or while a line is open */
     yk_time retry_at, retry_pause; /* of the single copies that answer later announcements */
-    yk_time heard_at;
-    yk_time message_due; /* when the views change because a message ends; 0: never */
+    yk_time heard_at, saved_at;    /* its last announcement, and the last that confirmed a key */
+    yk_time message_due;           /* when the views change because a message ends; 0: never */
 };
 
 /* The keys that a line can set for a screen, or for a source. */

@@ -2,8 +2,6 @@
 
 #include "control/core/model/hosts.h"
 
-#define GIVEN_UP_MS ((json_int_t)(YK_INTENT_CACHE_TTL / YK_MS) - YK_MINUTE_MS)
-
 static json_t *progress_of(const struct yk_control *control, const json_t *schedule)
 {
     return yk_record(control, YK_SCHEDULE_RUNS, YK_KEY_OF(yk_integer_of(schedule, "serial")));
@@ -30,20 +28,20 @@ void yk_unanswered_expect(json_t *progress, yk_local_time due, const struct yk_s
     json_decref(listed);
 }
 
-/* The server gives a command up after a day. A screen that is online then stays listed until it
- * confirms a newer one. After a restart, nothing is known about such a command. */
-static bool is_unanswered(const struct yk_control *control, const struct yk_device *screen,
-                          const json_t *run)
+/* The server gives up power after a day, and so it does a switch for an online screen. Such a screen
+ * stays listed until it confirms a newer command. After a restart, nothing is known about the old. */
+static bool is_unanswered(const struct yk_control *control, const struct yk_device *screen)
 {
     const struct yk_setting_state *state = &screen->setting_state;
     yk_time until =
-        state->asked_until > screen->asked.until ? state->asked_until : screen->asked.until;
-    bool is_old = yk_control_wall_ms(control) - yk_integer_of(run, "request") >= GIVEN_UP_MS;
+        state->power_until > screen->asked.until ? state->power_until : screen->asked.until;
+    yk_time answered_at =
+        state->saved_at > screen->confirmed_at ? state->saved_at : screen->confirmed_at;
+    bool is_given_up = until > control->open_at && until <= control->now &&
+                       answered_at + YK_INTENT_CACHE_TTL < until;
 
-    if (is_old && until > control->open_at && until <= control->now) {
-        return yk_device_is_live(control, screen);
-    }
-    return state->asked != 0 || yk_is_asked(control, &screen->asked);
+    return state->asked != 0 || yk_is_asked(control, &screen->asked) ||
+           (is_given_up && yk_device_is_live(control, screen));
 }
 
 bool yk_unanswered_review(struct yk_control *control, const char *schedule)
@@ -61,7 +59,7 @@ bool yk_unanswered_review(struct yk_control *control, const char *schedule)
         const struct yk_device *screen = yk_device_find(control, id);
 
         if (is_enabled && screen != NULL && !yk_is_removed(control, id) &&
-            is_unanswered(control, screen, run)) {
+            is_unanswered(control, screen)) {
             has_online |= yk_device_is_live(control, screen);
         } else {
             json_object_del(screens, id);

@@ -459,6 +459,7 @@ static void on_intent(struct yk_control *control, const struct yk_intent *intent
         yk_version_compare(version, &screen->asked.version) > 0 &&
         yk_version_compare(version, &screen->foreign.version) > 0) {
         yk_route_expect_foreign(control, screen, version, intent->producer);
+        yk_route_advance(control, screen);
     }
 }
 

@@ -26,7 +26,7 @@ void yk_removal_receive(struct yk_control *control, const struct yk_frame *frame
     yk_control_emit(control, YK_CONTROL_NOTE,
                     json_sprintf("%s was removed from its host", id.text));
     yk_host_set_removed(control, device, true);
-    yk_settings_abandon(control, device);
+    yk_settings_abandon(control, device, YK_SETTINGS_ALL);
     yk_device_changed(control, device);
 }
 

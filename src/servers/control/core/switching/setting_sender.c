@@ -62,18 +62,28 @@ static void settle(struct yk_control *control, struct yk_device *device, yk_sett
     }
 }
 
+/* Ends the wait for a key that will not be set. Returns a line with that key alone, for the caller to
+ * decide; NULL: none has waited for it. */
+static struct yk_switch_line *give_up(struct yk_setting_state *state, enum yk_setting key)
+{
+    struct yk_switch_line *line = release(state, key);
+    struct yk_switch_line *part =
+        line != nullptr ? yk_switch_split(line, YK_SETTING_BIT(key)) : nullptr;
+
+    if (part != line) {
+        conclude(line);
+    }
+    return part;
+}
+
 /* Gives up keys that the node turns out not to support. */
 static void refuse(struct yk_device *device, yk_setting_set keys)
 {
     YK_EACH_SETTING (key, keys) {
-        struct yk_switch_line *line = release(&device->setting_state, key), *part;
+        struct yk_switch_line *line = give_up(&device->setting_state, key);
 
         if (line != NULL) {
-            part = yk_switch_split(line, YK_SETTING_BIT(key));
-            yk_settings_decide_unsupported(part, device);
-            if (part != line) {
-                conclude(line);
-            }
+            yk_settings_decide_unsupported(line, device);
         }
     }
 }
@@ -89,12 +99,14 @@ static bool decide_offline(struct yk_control *control, struct yk_switch_line *li
                          json_string("offline; try again when it reconnects"));
         return true;
     }
-    yk_switch_decide(line, YK_RESULT_WAITING, NULL,
-                     json_sprintf("offline; will be set if it reconnects within 24 h%s",
-                                  yk_setting_in(line->set->keys & line->set->values.has_value,
-                                                YK_SETTING_MESSAGE)
-                                      ? ", but a message only until its end"
-                                      : ""));
+    yk_switch_decide(
+        line, YK_RESULT_WAITING, NULL,
+        json_sprintf(
+            "offline; will be set when it reconnects%s%s",
+            yk_setting_in(line->set->keys, YK_SETTING_POWER) ? ", but power only within 24 h" : "",
+            yk_setting_in(line->set->keys & line->set->values.has_value, YK_SETTING_MESSAGE)
+                ? ", but a message only until its end"
+                : ""));
     return true;
 }
 
@@ -130,9 +142,9 @@ static bool review_lines(struct yk_control *control, struct yk_setting_state *st
     return is_open;
 }
 
-void yk_settings_abandon(struct yk_control *control, struct yk_device *device)
+void yk_settings_abandon(struct yk_control *control, struct yk_device *device, yk_setting_set keys)
 {
-    settle(control, device, YK_SETTINGS_ALL, false);
+    settle(control, device, keys, false);
 }
 
 /* ---- sending */
@@ -187,9 +199,13 @@ void yk_settings_advance(struct yk_control *control, struct yk_device *device)
         yk_device_changed(control, device);
     }
     watch_message(control, device);
-    if (state->asked != 0 && yk_control_is_due(control, state->asked_until)) {
-        YK_EACH_SETTING (key, state->asked) {
-            release(state, key);
+    if (yk_setting_in(state->asked, YK_SETTING_POWER) &&
+        yk_control_is_due(control, state->power_until)) {
+        struct yk_switch_line *line = give_up(state, YK_SETTING_POWER);
+
+        if (line != nullptr) {
+            yk_switch_decide(line, YK_RESULT_UNANSWERED, nullptr,
+                             json_string("no response within 24 h"));
         }
         yk_device_changed(control, device);
     }
@@ -220,7 +236,9 @@ void yk_settings_enqueue(struct yk_control *control, struct yk_device *device,
     settle(control, device, keys, false);
     yk_settings_copy(&state->newest, values, keys);
     state->asked |= keys;
-    state->asked_until = control->now + YK_INTENT_CACHE_TTL;
+    if (yk_setting_in(keys, YK_SETTING_POWER)) {
+        state->power_until = control->now + YK_INTENT_CACHE_TTL;
+    }
     state->send_until = control->now + SENDING_MIN;
     state->retry_pause = RETRY_MIN;
     if (state->send_at == 0) {
@@ -325,14 +343,10 @@ static bool ends_message(const struct yk_settings *later, const struct yk_settin
 /* Ends the wait for a message that the screen has not confirmed before its end. */
 static void give_up_message(struct yk_setting_state *state)
 {
-    struct yk_switch_line *line = release(state, YK_SETTING_MESSAGE), *part;
+    struct yk_switch_line *line = give_up(state, YK_SETTING_MESSAGE);
 
     if (line != NULL) {
-        part = yk_switch_split(line, MESSAGE);
-        yk_settings_decide_ended(part);
-        if (part != line) {
-            conclude(line);
-        }
+        yk_settings_decide_ended(line);
     }
 }
 
@@ -456,6 +470,7 @@ yk_setting_set yk_settings_announced(struct yk_control *control, struct yk_devic
         !yk_message_is_up(&announced.message, yk_control_wall_ms(control))) {
         give_up_message(state); /* a screen that has just started does not know the time yet */
     }
+    state->saved_at = ours != 0 ? control->now : state->saved_at;
     settle(control, device, state->asked & ours, true);
     yk_settings_review_channel(control, device, peer);
     if (state->asked != 0) {

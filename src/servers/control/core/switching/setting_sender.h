@@ -17,8 +17,8 @@ void yk_settings_enqueue(struct yk_control *control, struct yk_device *device,
 void yk_settings_send_asked(struct yk_control *control, const struct yk_device *device);
 /* Does what is due. */
 void yk_settings_advance(struct yk_control *control, struct yk_device *device);
-/* Gives up all that was asked of a device that is being removed. */
-void yk_settings_abandon(struct yk_control *control, struct yk_device *device);
+/* Gives up these keys, as when the device is removed. */
+void yk_settings_abandon(struct yk_control *control, struct yk_device *device, yk_setting_set keys);
 
 /* Handles a `set` event of another sender. */
 void yk_settings_overhear(struct yk_control *control, const struct yk_frame *frame);
