@@ -1,7 +1,6 @@
 #include "control/core/schedules/catch_up.h"
 
-#include "control/core/switching/preset_run.h"
-#include "control/core/switching/route.h"
+#include "control/core/switching/choices.h"
 
 /* A stamp comes from its sender's clock. One that is ahead must not stop a punctual run, nor all
  * later ones. */
@@ -59,42 +58,20 @@ static json_int_t request_at(const struct yk_timeline *timeline, const struct yk
     return request;
 }
 
-/* A change past control is dated by its stamp, one through control also by its request. One that is heard
- * may be the run's own, which a crash has erased, and whose stamp is just before `due_ms`. */
-static yk_setting_set set_since(const struct yk_setting_state *state, json_int_t request,
-                                json_int_t due_ms, json_int_t run_stamp, json_int_t last_stamp)
-{
-    yk_setting_set keys = 0;
-
-    YK_EACH_SETTING (key, YK_LINE_SETTINGS) {
-        const struct yk_setting_origin *origin = &state->origins[key];
-        json_int_t stamp = (json_int_t)state->newest.stamps[key];
-        json_int_t first_stamp = origin->panel == 0 ? run_stamp : due_ms;
-
-        if (origin->panel != YK_PRESET_RUN_PANEL &&
-            ((stamp >= first_stamp && stamp <= last_stamp) ||
-             (origin->panel != 0 && origin->request > request))) {
-            keys |= YK_SETTING_BIT(key);
-        }
-    }
-    return keys;
-}
-
 json_t *yk_changed_screens(struct yk_control *control, const struct yk_timeline *timeline,
                            json_int_t due_ms, json_int_t stamp, bool is_exact)
 {
-    json_int_t request = request_at(timeline, control, due_ms);
     json_int_t wall_ms = yk_control_wall_ms(control);
-    json_int_t last_stamp = wall_ms - due_ms > PUNCTUAL_MS ? wall_ms + STAMP_AHEAD_MAX_MS : 0;
+    const struct yk_choice_time time = {
+        .request = request_at(timeline, control, due_ms),
+        .due_ms = due_ms,
+        .run_stamp = stamp,
+        .last_stamp = wall_ms - due_ms > PUNCTUAL_MS ? wall_ms + STAMP_AHEAD_MAX_MS : 0};
     json_t *screens = json_object();
 
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
-        const struct yk_position *goal = yk_route_goal(control, *at);
-        json_int_t changes = set_since(&(*at)->setting_state, request, due_ms, stamp, last_stamp);
+        json_int_t changes = yk_choices_since(control, *at, time);
 
-        if ((goal->panel == YK_PRESET_RUN_PANEL ? goal->others : goal->request) > request) {
-            changes |= YK_SPARED_SOURCE;
-        }
         if (changes != 0) {
             json_object_set_new(screens, yk_device_id(*at),
                                 json_integer(is_exact ? changes : YK_SPARED_ALL));

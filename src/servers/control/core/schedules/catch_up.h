@@ -25,8 +25,8 @@ struct yk_timeline {
 void yk_timeline_begin(struct yk_timeline *timeline, const struct yk_control *control);
 void yk_timeline_update(struct yk_timeline *timeline, const struct yk_control *control);
 
-/* Returns a new `spared` of a switch, with the screens that anything but a schedule has switched
- * or set since `due_ms`. `stamp` is that of the run's settings. Unless it `is_exact`, one change
+/* Returns a new `spared` of a switch, with the screens that a person has switched or set since
+ * `due_ms` (choices.h). `stamp` is that of the run's settings. Unless it `is_exact`, one change
  * spares all of a screen. */
 json_t *yk_changed_screens(struct yk_control *control, const struct yk_timeline *timeline,
                            json_int_t due_ms, json_int_t stamp, bool is_exact);

@@ -8,6 +8,7 @@
 #include "control/core/model/notes.h"
 #include "control/core/model/outages.h"
 #include "control/core/model/tiles.h"
+#include "control/core/switching/choices.h"
 #include "control/core/switching/colours.h"
 #include "control/core/switching/name_sync.h"
 #include "control/core/switching/removal.h"
@@ -76,7 +77,9 @@ static struct yk_switch_line *add_heard(struct yk_control *control, const struct
 
 static void move_to(struct yk_device *screen, struct yk_position position)
 {
-    yk_position_follow(&position, &screen->position);
+    if (position.talk.number == 0) { /* otherwise it has its way back */
+        yk_position_follow(&position, &screen->position);
+    }
     screen->position = position;
 }
 
@@ -149,6 +152,8 @@ static void give_way(struct yk_control *control, struct yk_device *screen, const
         line->of->undoes == 0 && yk_lock_against(control, screen, line->of->row) == NULL) {
         line->wanted.request = line->of->request;
         line->wanted.panel = line->of->panel;
+        yk_choice_note(&line->wanted, line->of->panel);
+        yk_position_follow(&line->wanted, &screen->position);
         yk_switch_remember(line, &screen->position);
         yk_route_author(control, screen);
     } else {
@@ -180,6 +185,7 @@ static void confirm(struct yk_control *control, struct yk_device *screen,
                 (struct yk_position){.source = pairing->producer,
                                      .tile = yk_tile_heard(control, screen, &pairing->version),
                                      .request = yk_control_next_request(control)});
+        yk_choice_note(&screen->position, 0);
     } else {
         line = log_foreign(control, screen, pairing, operation, sender);
     }

@@ -3,8 +3,6 @@
 
 #include "control/core/switching/switch.h"
 
-#define YK_PRESET_RUN_PANEL 2 /* of all such runs; those of callers are odd (yk_checksum) */
-
 struct yk_preset_run {
     const char *preset;
     json_t *who; /* account, surface and address, as in the log; the account's rights apply */

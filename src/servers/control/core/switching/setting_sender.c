@@ -4,6 +4,7 @@
 
 #include "control/core/model/device_status.h"
 #include "control/core/model/verdicts.h"
+#include "control/core/switching/choices.h"
 #include "control/core/switching/setting_lines.h"
 #include "control/core/switching/setting_undo.h"
 #include "control/core/switching/setting_watch.h"
@@ -276,6 +277,9 @@ static struct yk_setting_origin origin_after(const struct yk_switch_line *line, 
 
     if (line->restores) {
         return line->set->origins[key];
+    }
+    if (request->panel == YK_AUTOMATIC_PANEL) {
+        return yk_choice_carry(last);
     }
     return (struct yk_setting_origin){
         /* a slider keeps the number of its first step, and may come after a newer request */
