@@ -315,7 +315,7 @@ START_TEST(a_delayed_run_meets_locks_outages_and_failures_like_any_other)
     ck_assert_str_eq(LAST("close", "result"), "failed");
     trace_reach("2027-01-16T01:30Z");
     SENT("tv-2>news");
-    ck_assert_str_eq(LAST("close", "result"), "failed"); /* the Snug is still open */
+    ck_assert_str_eq(LAST("close", "result"), "partial"); /* the Snug is still open */
     trace_reach("2027-01-16T02:51Z");
     SENT("tv-1>news tv-10>news");
 
@@ -325,7 +325,7 @@ START_TEST(a_delayed_run_meets_locks_outages_and_failures_like_any_other)
     trace_leap("2027-01-17T02:00Z");
     bar_pair("tv-2", "pc");
     trace_restart();
-    ck_assert_str_eq(LAST("close", "text"), "1 of 2 screens; 1 changed since");
+    ck_assert_str_eq(LAST("close", "text"), "2 of 3 screens; 1 changed since");
 
     DOES("sam POST /schedules/close/delay {}", "tv-1 tv-2");
     trace_reach("2027-01-18T01:00Z");

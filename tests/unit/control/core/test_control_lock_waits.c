@@ -1,4 +1,5 @@
 /* A lock delays a scheduled run for its screen, and does not cancel it. */
+#include "control/core/schedules/history.h"
 #include "unit/alert_trace.h"
 
 #define LOCK(screen, minutes) \
@@ -9,6 +10,15 @@
          "k")
 /* "SCHEDULE HH:MM STATUS SCREENS / LOCKED SCREENS" of each upcoming run that is due that night. */
 #define TONIGHT(wanted) ck_assert_str_eq(list_tonight(), wanted)
+#define RESULT(wanted) ck_assert_str_eq(describe_result(), wanted)
+
+static const char *describe_result(void)
+{
+    static char text[sizeof trace];
+
+    snprintf(text, sizeof text, "%s: %s", LAST("close", "result"), LAST("close", "text"));
+    return text;
+}
 
 static const char *list_tonight(void)
 {
@@ -396,6 +406,176 @@ START_TEST(a_dry_lock_says_how_long_each_run_waits)
 }
 END_TEST
 
+/* ---- replacements */
+
+/* The spare is patio, which somebody has just tried out. */
+static void replace_tv_1(void)
+{
+    CALL("marc POST /switch {'screens':['patio'],'source':'pc','set':{'power':'on'}}",
+         "patio>pc saved, patio power=on saved");
+    trace_switch_off("tv-1");
+    CALL("root PUT /screens/patio {'replaces':'tv-1'}", "ok");
+    pass(SETTLED);
+}
+
+START_TEST(a_run_reaches_the_replacement_of_a_locked_screen)
+{
+    for (int restarts = 0; restarts < 2; restarts++) {
+        open_bar();
+        LOCK("tv-1", 60);
+        run_close();
+        replace_tv_1();
+        SHOWS("patio", "sat");
+        if (restarts) {
+            trace_restart();
+        }
+        CALL("anna DELETE /locks/patio", "ok");
+        pass(SETTLED);
+        SHOWS("patio", "news");
+        ck_assert(!is_on("patio"));
+        RESULT("ok: 3 of 3 screens");
+    }
+}
+END_TEST
+
+START_TEST(a_replacement_keeps_what_a_person_has_chosen_for_the_old_screen)
+{
+    open_bar();
+    LOCK("tv-1", 60);
+    run_close();
+    CALL("anna POST /switch {'screens':['tv-1'],'source':'pc','set':{'power':'on'}}",
+         "tv-1>pc saved, tv-1 power=on saved");
+    replace_tv_1();
+    pass_from("2027-01-16T01:30Z");
+    SHOWS("patio", "pc");
+    ck_assert(is_on("patio"));
+    RESULT("partial: 2 of 3 screens; 1 changed since");
+}
+END_TEST
+
+START_TEST(a_replaced_source_spares_no_screen)
+{
+    open_bar();
+    LOCK("tv-1", 60);
+    run_close();
+    trace_switch_off("sat");
+    CALL("root PUT /sources/pc {'replaces':'sat'}", "ok");
+    pass(YK_SECOND);
+    SENT("tv-1>pc");
+    pass_from("2027-01-16T01:30Z");
+    SENT("tv-1>news");
+}
+END_TEST
+
+/* ---- the result */
+
+START_TEST(a_run_that_has_waited_is_done_on_all_its_screens)
+{
+    open_bar();
+    make_close_a_wall();
+    LOCK("tv-2", 60);
+    LOCK("tv-10", 90);
+    run_close();
+    RESULT("partial: 0 of 3 screens; 3 locked");
+    pass_from("2027-01-16T01:30Z");
+    RESULT("partial: 2 of 3 screens; 1 locked");
+    trace_restart();
+    pass_from("2027-01-16T02:00Z");
+    RESULT("ok: 3 of 3 screens");
+    ck_assert_double_ge(json_number_value(json_object_get(SCHEDULE("close", "last"), "time")),
+                        json_number_value(json_object_get(SCHEDULE("close", "last"), "due")) +
+                            3600);
+    POSTED("");
+}
+END_TEST
+
+START_TEST(so_is_one_that_has_met_only_locks)
+{
+    open_bar();
+    LOCK("tv-1", 60);
+    pass(YK_SECOND);
+    LOCK("room:Bar", 90);
+    LOCK("tv-2", 120);
+    run_close();
+    RESULT("failed: 0 of 3 screens; 3 locked");
+    CALL("anna DELETE /locks/*", "ok");
+    pass(NOTICED);
+    RESULT("ok: 3 of 3 screens");
+    POSTED("");
+}
+END_TEST
+
+START_TEST(a_later_part_hides_no_failure_of_an_earlier_one)
+{
+    open_bar();
+    LOCK("tv-1", 60);
+    trace_switch_off("tv-2");
+    run_close();
+    pass_from("2027-01-16T01:30Z");
+    pass(MINUTE);
+    RESULT("partial: 2 of 3 screens; 1 offline");
+}
+END_TEST
+
+START_TEST(a_waiting_screen_that_is_skipped_counts_as_skipped)
+{
+    open_bar();
+    LOCK("tv-1", 60);
+    LOCK("tv-2", 60);
+    run_close();
+    CALL("anna POST /schedules/close/skip {'screens':['tv-2']}", "tv-2> skipped");
+    pass_from("2027-01-16T01:30Z");
+    RESULT("ok: 2 of 3 screens; 1 delayed or skipped on request");
+}
+END_TEST
+
+START_TEST(each_of_two_waiting_runs_gets_its_result)
+{
+    open_bar();
+    CALL("marc PUT /schedules/close {'times':['01:00','01:10']}", "ok");
+    LOCK("tv-1", 60);
+    run_close();
+    trace_reach("2027-01-16T01:10Z");
+    pass_from("2027-01-16T01:30Z");
+    RESULT("ok: 3 of 3 screens");
+
+    const struct yk_past_run first = yk_history_at(
+        bar.control, yk_integer_of(yk_record(bar.control, YK_SCHEDULES, "close"), "serial"),
+        yk_local_parse("2027-01-16 01:00"));
+
+    ck_assert_int_eq(first.result, YK_RUN_OK);
+    ck_assert_str_eq(first.text, "3 of 3 screens");
+}
+END_TEST
+
+START_TEST(a_wall_that_gains_a_screen_is_skipped_or_waits_whole)
+{
+    for (int is_skipped = 0; is_skipped < 2; is_skipped++) {
+        open_bar();
+        CALL("root PUT /walls/Big {'layout':'1x2','screens':['tv-1','tv-2']}", "ok");
+        CALL("root PUT /salvos/Close {'lines':[{'screen':'Big','source':'news'}]}", "ok");
+        if (is_skipped) {
+            CALL("anna POST /schedules/close/skip {}", "tv-1> skipped, tv-2> skipped");
+        } else {
+            LOCK("tv-2", 60);
+            run_close();
+        }
+        CALL("root PUT /walls/Big {'layout':'1x3','screens':['tv-1','tv-2','tv-10']}", "ok");
+        pass(2 * YK_SECOND);
+        MENTIONS(list_tonight(),
+                 is_skipped ? "skipped tv-1 tv-2 tv-10 /" : "delayed tv-1 tv-2 tv-10 /");
+        if (is_skipped) {
+            trace_reach("2027-01-16T01:00Z");
+        }
+        pass_from("2027-01-16T01:30Z");
+        SENT(is_skipped ? "" : "tv-1>news tv-2>news tv-10>news");
+        RESULT(is_skipped ? "skipped: 0 of 3 screens; 3 delayed or skipped on request"
+                          : "ok: 3 of 3 screens");
+        POSTED("");
+    }
+}
+END_TEST
+
 int main(void)
 {
     const TTest *const tests[] = {
@@ -416,6 +596,15 @@ int main(void)
         a_waiting_wall_is_skipped_or_spared_whole,
         the_end_of_a_lock_tunes_nothing,
         a_dry_lock_says_how_long_each_run_waits,
+        a_run_reaches_the_replacement_of_a_locked_screen,
+        a_replacement_keeps_what_a_person_has_chosen_for_the_old_screen,
+        a_replaced_source_spares_no_screen,
+        a_run_that_has_waited_is_done_on_all_its_screens,
+        so_is_one_that_has_met_only_locks,
+        a_later_part_hides_no_failure_of_an_earlier_one,
+        a_waiting_screen_that_is_skipped_counts_as_skipped,
+        each_of_two_waiting_runs_gets_its_result,
+        a_wall_that_gains_a_screen_is_skipped_or_waits_whole,
         nullptr};
 
     return suite_main("control lock waits", tests);

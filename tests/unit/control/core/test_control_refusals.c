@@ -36,6 +36,23 @@ static const char *logged_fault(size_t line)
     return code != NULL ? code : "";
 }
 
+START_TEST(a_display_that_responds_after_a_later_part_still_corrects_the_run)
+{
+    open_bar();
+    CALL("anna PUT /locks {'screens':['tv-2'],'minutes':1440}", "ok");
+    trace_leap("2027-01-16T00:59Z");
+    describe("tv-1", RECEIVER, YK_DISPLAY_CHANGING, YK_FAULT_NONE);
+    trace_reach("2027-01-16T01:00Z");
+    bar_pass(SETTLED);
+    CALL("anna DELETE /locks/tv-2", "ok");
+    bar_pass(SETTLED);
+    ck_assert_str_eq(LAST("close", "text"), "2 of 3 screens; 1 not confirmed by the device");
+    describe("tv-1", RECEIVER, YK_DISPLAY_OFF, YK_FAULT_NONE);
+    ck_assert_str_eq(LAST("close", "text"), "3 of 3 screens");
+    ck_assert_str_eq(LAST("close", "result"), "ok");
+}
+END_TEST
+
 START_TEST(a_model_without_cec_makes_every_run_partial)
 {
     open_bar();
@@ -255,6 +272,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         a_model_without_cec_makes_every_run_partial,
+        a_display_that_responds_after_a_later_part_still_corrects_the_run,
         a_refused_setting_that_is_offered_again_is_not_logged_as_saved,
         a_display_that_does_not_follow_corrects_log_and_run_for_a_while,
         a_command_that_expires_for_an_offline_receiver_is_never_a_success,

@@ -302,15 +302,78 @@ START_TEST(followers_go_back_and_keep_their_locks)
 }
 END_TEST
 
+/* Anna has locked tv-1 until 08:30, so the run of 08:10, with news, waits. */
+static void open_wait(const char *lines)
+{
+    open_room();
+    ANSWER(bar_call("root PUT /salvos/News {'lines':[%s]}", lines), "ok");
+    call("marc PUT /schedules/news {'salvo':'News','times':['08:10']," DAILY "}");
+    call("anna PUT /locks {'screens':['tv-1'],'minutes':30}");
+    trace_reach("2027-01-15T08:10Z");
+}
+
 START_TEST(going_back_is_no_change_that_a_late_run_spares)
 {
-    open_talk();
+    for (int restarts = 0; restarts < 2; restarts++) {
+        open_wait("{'screen':'room:Bar','source':'news'}");
+        present("anna", "{}");
+        call(SWITCH("anna", "tv-1", "pc"));
+        stop();
+        ALL_SHOW("sat news news");
+        if (restarts) {
+            restart();
+        }
+        trace_reach("2027-01-15T08:31Z");
+        ALL_SHOW("news news news");
+        ck_assert_str_eq(LAST("news", "result"), "ok");
+    }
+}
+END_TEST
 
-    const json_int_t request = yk_device_find(bar.control, "tv-1")->position.request;
-
+START_TEST(a_choice_before_the_talk_is_still_spared)
+{
+    open_wait("{'screen':'room:Bar','source':'news'}");
+    call("anna POST /switch {'screens':['tv-1'],'source':null}");
+    present("anna", "{}");
+    call(SWITCH("anna", "tv-1", "pc"));
     stop();
-    ALL_SHOW("sat sat sat");
-    ck_assert_int_eq(yk_device_find(bar.control, "tv-1")->position.request, request);
+    trace_reach("2027-01-15T08:31Z");
+    SHOWS("tv-1", "");
+    ck_assert_str_eq(LAST("news", "text"), "2 of 3 screens; 1 changed since");
+}
+END_TEST
+
+START_TEST(a_talk_on_any_screen_of_a_waiting_wall_extends_the_wait)
+{
+    for (int is_locked = 0; is_locked < 2; is_locked++) {
+        open_wait("{'screen':'tv-1','source':'news','tile':[1,2,1,1]},"
+                  "{'screen':'tv-2','source':'news','tile':[1,2,1,2]}");
+        present("anna", "{}");
+        call(is_locked ? SWITCH("anna", "tv-1", "pc") : SWITCH("anna", "tv-2", "pc"));
+        pass_from("2027-01-15T08:31Z");
+        ALL_SHOW(is_locked ? "pc sat sat" : "sat pc sat");
+        stop();
+        pass(10 * YK_SECOND);
+        ALL_SHOW("news# news# sat");
+    }
+}
+END_TEST
+
+START_TEST(an_offline_screen_goes_back_to_the_switch_that_waited_for_it)
+{
+    for (int returns_in_talk = 0; returns_in_talk < 2; returns_in_talk++) {
+        open_room();
+        trace_switch_off("tv-1");
+        call(SWITCH("anna", "tv-1", "news"));
+        present("anna", "{}");
+        call(SWITCH("anna", "tv-1", "pc"));
+        bar_power("tv-1", returns_in_talk);
+        ALL_SHOW(returns_in_talk ? "pc sat sat" : "sat sat sat");
+        stop();
+        bar_power("tv-1", true);
+        pass(SETTLED);
+        ALL_SHOW("news sat sat");
+    }
 }
 END_TEST
 
@@ -350,6 +413,9 @@ int main(void)
                                   a_lock_holds_a_whole_wall,
                                   followers_go_back_and_keep_their_locks,
                                   going_back_is_no_change_that_a_late_run_spares,
+                                  a_choice_before_the_talk_is_still_spared,
+                                  a_talk_on_any_screen_of_a_waiting_wall_extends_the_wait,
+                                  an_offline_screen_goes_back_to_the_switch_that_waited_for_it,
                                   a_refused_way_back_is_logged_once,
                                   nullptr};
 

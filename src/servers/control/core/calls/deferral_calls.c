@@ -177,6 +177,16 @@ static enum yk_deferral_scope scope_of(const struct request *request, const char
                                                                           : YK_DEFER_BY_SCREENS;
 }
 
+static bool is_in_wall(struct yk_targets targets, const char *id)
+{
+    for (size_t i = 0; i < targets.count; i++) {
+        if (targets.list[i].wall != 0 && yk_text_is(yk_device_id(targets.list[i].screen), id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void change_record(const struct request *request)
 {
     json_t *record =
@@ -197,6 +207,7 @@ static void change_record(const struct request *request)
         struct yk_deferral deferral =
             changed(request, yk_deferral_read(json_object_get(deferred, id)));
 
+        deferral.is_for_wall = is_in_wall(targets_of(request), id);
         yk_deferrals_put(deferred, id, &deferral, scope_of(request, id));
     }
     json_decref(screens);

@@ -232,7 +232,6 @@ struct yk_run_tally yk_run_tally_of(const struct yk_rights *rights, const json_t
     return (struct yk_run_tally){.result = summarize(tally, text),
                                  .total = tally.total,
                                  .done = tally.screens[DONE],
-                                 .changed = tally.screens[CHANGED],
                                  .locked = tally.screens[LOCKED],
                                  .unanswered = tally.screens[UNANSWERED],
                                  .has_channels = tally.channels > 0,

@@ -4,8 +4,8 @@
 #include "control/core/schedules/schedule.h"
 
 struct yk_run_tally {
-    enum yk_run_result result;                       /* by these results alone */
-    size_t total, done, changed, locked, unanswered; /* screens and channels */
+    enum yk_run_result result;              /* by these results alone */
+    size_t total, done, locked, unanswered; /* screens and channels */
     bool has_channels;
     bool names_refusal; /* the text does */
     /* The caller frees these. */

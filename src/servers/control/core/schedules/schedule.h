@@ -9,7 +9,7 @@
  *                  for, and the request `since` which no further screen was;
  *                  locked_run: the request of a run that failed only because screens were
  *                  locked or did not respond;
- *                  partial_due: the time of a run that no further part can make ok;
+ *                  parts: see run_parts.h;
  *                  lost_screens: those that the owner lacked when the last run started;
  *                  channels and channels_run: see run_channels.h;
  *                  unanswered: see unanswered.h

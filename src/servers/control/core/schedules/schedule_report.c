@@ -5,6 +5,7 @@
 #include "control/core/schedules/history.h"
 #include "control/core/schedules/lost_screens.h"
 #include "control/core/schedules/run_channels.h"
+#include "control/core/schedules/run_parts.h"
 #include "control/core/schedules/run_tally.h"
 #include "control/core/schedules/schedule_problem.h"
 #include "control/core/schedules/scheduler_state.h"
@@ -42,6 +43,7 @@ void yk_report_not_run(struct yk_control *control, const struct yk_schedule *sch
                   "delayed", run->delay_ms > 0 ? json_true() : NULL);
     json_t *row = yk_row_new(control, members, "schedule");
 
+    yk_run_parts_forget(control, schedule->serial, run->due);
     json_object_set(last, "request", json_object_get(row, "request"));
     yk_row_publish(control, row);
     yk_control_emit(control, YK_CONTROL_NOTE, summary);
@@ -71,14 +73,21 @@ void yk_report_started(struct yk_control *control, const struct yk_schedule *sch
     yk_run_channels_expect(progress, run, request);
     yk_unanswered_expect(progress, run->due, request);
     yk_history_settle_last(control, schedule->serial);
+    yk_run_parts_begin(control, schedule->serial, run, request->request);
 
-    const json_t *before = yk_schedule_last(control, schedule->serial);
+    json_t *before = yk_schedule_last(control, schedule->serial);
+    bool is_same_run = yk_history_last_due(control, schedule->serial) == run->due;
+    bool has_only_met_locks =
+        run->has_met_lock && is_same_run &&
+        json_equal(json_object_get(progress, "locked_run"), json_object_get(before, "request"));
 
-    /* A run that has only met locks has not failed once its wait is over. It is partial. */
-    if (run->has_met_lock && json_number_value(json_object_get(before, "due")) == due &&
-        json_equal(json_object_get(progress, "locked_run"), json_object_get(before, "request"))) {
-        json_object_set(progress, "partial_due", json_object_get(before, "due"));
-    } else if (run->delay_ms > 0 && has_failed_since(before, due)) {
+    /* A failure stays on show, so that a crash during this part does not end its alert. */
+    if (run->delay_ms > 0 && !has_only_met_locks && has_failed_since(before, due)) {
+        if (yk_run_parts_due(control, schedule->serial, request->request) == run->due &&
+            is_same_run) {
+            json_object_set_new(before, "time",
+                                json_real((double)yk_control_wall_ms(control) / 1000));
+        }
         return;
     }
 
@@ -124,21 +133,46 @@ static void set_incomplete(json_t *progress, json_t *refused, json_t *request)
 }
 
 struct outcome {
-    struct yk_run_tally tally;
+    struct yk_run_tally tally; /* of all its parts so far */
     enum yk_run_result result;
-    bool is_last; /* its request is the one that the schedule shows */
-    bool has_run, lacks_channel, follows_partial, has_lost_screens, is_refused, is_incomplete;
+    yk_local_time due; /* as from yk_run_parts_due */
+    bool is_last;      /* it is the one that the schedule shows */
+    bool has_run, lacks_channel, has_lost_screens, is_refused, is_incomplete;
 };
+
+/* Only this part tells why a channel is missing now. Likewise, a later run has its own refusals. */
+static struct yk_run_tally count_parts(struct yk_control *control,
+                                       const struct yk_schedule *schedule, const json_t *answer,
+                                       bool is_overtaken, char text[YK_REFUSAL_MAX])
+{
+    struct yk_rights rights = yk_rights_of(control, schedule->owner);
+    json_t *results = yk_run_parts_add(control, schedule->serial, answer);
+    struct yk_run_tally whole = yk_run_tally_of(&rights, results, text);
+    struct yk_run_tally part =
+        yk_run_tally_of(&rights, json_object_get(answer, "results"), (char[YK_REFUSAL_MAX]){});
+
+    json_decref(whole.causes);
+    json_decref(is_overtaken ? whole.refused : part.refused);
+    whole.causes = part.causes;
+    whole.refused = is_overtaken ? part.refused : whole.refused;
+    json_decref(results);
+    return whole;
+}
 
 static struct outcome assess(struct yk_control *control, const struct yk_schedule *schedule,
                              json_t *progress, const json_t *answer, char text[YK_REFUSAL_MAX])
 {
-    struct yk_rights rights = yk_rights_of(control, schedule->owner);
-    struct yk_run_tally tally = yk_run_tally_of(&rights, json_object_get(answer, "results"), text);
+    yk_local_time due =
+        yk_run_parts_due(control, schedule->serial, yk_integer_of(answer, "request"));
+    bool is_overtaken =
+        due != YK_LOCAL_NEVER && yk_timing_next(&schedule->timing, due) <= yk_schedule_now(control);
+    struct yk_run_tally tally = count_parts(control, schedule, answer, is_overtaken, text);
     const json_t *last = json_object_get(progress, "last");
     struct outcome run = {
         .tally = tally,
-        .is_last = yk_integer_of(last, "request") == yk_integer_of(answer, "request"),
+        .due = due,
+        .is_last = yk_integer_of(last, "request") == yk_integer_of(answer, "request") ||
+                   due == yk_history_last_due(control, schedule->serial),
         .lacks_channel = yk_run_channels_check(control, progress, tally.causes, text)};
     json_t *lost = json_object_get(progress, YK_LOST_SCREENS), *need = NULL;
     const char *source = NULL;
@@ -147,10 +181,6 @@ static struct outcome assess(struct yk_control *control, const struct yk_schedul
     json_object_foreach (json_object_get(progress, "channels"), source, need) {
         json_object_del(tally.refused, source);
     }
-    /* A delayed part is not ok if another has failed or found screens changed, even once revised. */
-    run.follows_partial =
-        tally.result == YK_RUN_OK && tally.changed == 0 && run.is_last && !run.lacks_channel &&
-        json_equal(json_object_get(progress, "partial_due"), json_object_get(last, "due"));
     run.has_run = run.lacks_channel
                       ? tally.result != YK_RUN_FAILED || yk_flag_of(last, "incomplete")
                       : tally.result == YK_RUN_OK || tally.result == YK_RUN_PARTIAL;
@@ -164,18 +194,14 @@ static struct outcome assess(struct yk_control *control, const struct yk_schedul
         run.has_run &&
         (run.is_refused ||
          yk_timetable_flaw(control, yk_scheduler_entry(control, schedule->name)) != NULL);
-    run.result = run.has_run && (run.lacks_channel || run.follows_partial || run.is_incomplete)
-                     ? YK_RUN_PARTIAL
-                     : tally.result;
+    run.result =
+        run.has_run && (run.lacks_channel || run.is_incomplete) ? YK_RUN_PARTIAL : tally.result;
     return run;
 }
 
 /* Appends the reasons for a partial run that the results of its screens do not show. */
 static void append_reasons(char text[YK_REFUSAL_MAX], const struct outcome *run)
 {
-    if (run->follows_partial) {
-        yk_append(text, YK_REFUSAL_MAX, "; ", "an earlier part did not fully succeed");
-    }
     if (run->has_lost_screens) {
         yk_append(text, YK_REFUSAL_MAX, "; ",
                   "its owner no longer has access to its other screens");
@@ -202,29 +228,39 @@ void yk_report_result(struct yk_control *control, json_int_t serial, const char 
     bool lacks_response = yk_unanswered_review(control, name);
 
     append_reasons(text, &run);
-    if (!run.is_last || run.tally.changed > 0 ||
-        (!run.has_run && json_object_size(json_object_get(progress, YK_LOST_SCREENS)) > 0)) {
-        json_object_set(progress, "partial_due", json_object_get(last, "due"));
-    }
     if (run.is_incomplete) {
         set_incomplete(progress, run.tally.refused, request);
     } else if (run.has_run && run.is_last) {
         json_object_del(progress, "incomplete");
     }
-    if (run.result == YK_RUN_FAILED && !run.is_refused &&
-        (run.tally.unanswered > 0 ? !run.tally.has_channels : run.tally.locked > 0)) {
-        json_object_set(progress, "locked_run", request);
-    }
     json_decref(run.tally.refused);
     json_decref(run.tally.causes);
     yk_run_channels_review(control, name);
-    if (!run.is_last && run.result != YK_RUN_FAILED && !run.is_refused && !run.lacks_channel) {
-        return; /* see yk_report_started */
+
+    bool is_due_to_screens =
+        run.result == YK_RUN_FAILED && !run.is_refused &&
+        (run.tally.unanswered > 0 ? !run.tally.has_channels : run.tally.locked > 0);
+    json_t *shown = json_pack("{s:s, s:o, s:{s:I, s:I}}", "result", yk_run_result_name(run.result),
+                              "text", yk_text_value(text), "count", "done",
+                              (json_int_t)run.tally.done, "total", (json_int_t)run.tally.total);
+
+    if (!run.is_last) { /* see yk_report_started */
+        json_object_update(json_object_get(json_object_get(progress, "past"), YK_KEY_OF(run.due)),
+                           shown);
     }
-    json_object_update_new(
-        last, json_pack("{s:O, s:s, s:o, s:{s:I, s:I}}", "request", request, "result",
-                        yk_run_result_name(run.result), "text", yk_text_value(text), "count",
-                        "done", (json_int_t)run.tally.done, "total", (json_int_t)run.tally.total));
+    if (!run.is_last && (run.result != YK_RUN_FAILED || is_due_to_screens) && !run.is_refused &&
+        !run.lacks_channel) {
+        json_decref(shown);
+        return;
+    }
+    json_object_update_new(last, shown);
+    if (yk_integer_of(last, "request") <
+        json_integer_value(request)) { /* an earlier part may be revised */
+        json_object_set(last, "request", request);
+    }
+    if (is_due_to_screens) {
+        json_object_set(progress, "locked_run", json_object_get(last, "request"));
+    }
     json_object_set_new(last, "incomplete",
                         json_boolean(run.result == YK_RUN_PARTIAL &&
                                      (run.lacks_channel || lacks_response ||
@@ -244,12 +280,19 @@ static void revise(struct yk_control *control, const struct yk_switch *request)
     json_t *progress = NULL;
 
     json_object_foreach (yk_records(control, YK_SCHEDULE_RUNS), serial, progress) {
-        if (yk_integer_of(json_object_get(progress, "last"), "request") == request->request) {
+        json_int_t number = strtoll(serial, NULL, 10);
+
+        if (yk_integer_of(json_object_get(progress, "last"), "request") == request->request ||
+            yk_run_parts_due(control, number, request->request) ==
+                yk_history_last_due(control, number)) {
             json_t *answer = json_pack("{s:I, s:o}", "request", request->request, "results",
                                        yk_switch_answer_results(request));
 
-            yk_report_result(control, strtoll(serial, NULL, 10),
-                             yk_text_of(request->row, "schedule"), answer);
+            if (yk_scheduler_is_running(control, number)) { /* that part's result will include it */
+                json_decref(yk_run_parts_add(control, number, answer));
+            } else {
+                yk_report_result(control, number, yk_text_of(request->row, "schedule"), answer);
+            }
             json_decref(answer);
             return;
         }
