@@ -3,6 +3,7 @@
 from case import equal, true
 from device_panel import PANEL, choose_setting, field, open_device
 from engineer import ROOMS, SOURCES, choose, press, wait_device, write
+from networks import keep
 from venue import Venue
 from week_view import fill
 
@@ -96,6 +97,22 @@ def test_dialogs_say_which_access_stays(lab):
         admin.tab("setup/accounts")
         press(admin, ("Till", "Password"))
         admin.wait_text("dialog", "signed out on all devices. The sign-in link stays valid")
+
+
+def test_the_dialog_names_the_schedules_that_a_deleted_admin_passes_on(lab):
+    venue = Venue(lab, ROOMS, SOURCES, real=False)
+    venue.put("salvos", "Open", lines=[{"screen": "room:Bar", "source": "news"}])
+    for name in ("Morning", "Evening"):
+        venue.call_as("Fitter", "PUT", f"/schedules/{name}", {"salvo": "Open", "days": ["mon"], "times": ["10:00"]})
+    venue.put("accounts", "Fitter", role="admin")
+    with venue.page("admin", "admin") as admin:
+        admin.tab("setup/accounts")
+        press(admin, ("Fitter", "Delete"))
+        admin.wait_text("dialog", "These schedules will keep running, and belong to admin: Morning, Evening.")
+        true("stop working: " not in admin.text("dialog"), "no schedule is said to stop")
+        keep(admin, "delete-admin")
+        admin.press(".form-dialog .danger")
+        admin.wait("the new owner", lambda: venue.control.call("GET", "/schedules/Morning")["owner"] == "admin")
 
 
 def test_the_dialog_says_for_whom_a_wall_stops_and_what_a_replacement_cannot_do(lab):

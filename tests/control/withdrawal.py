@@ -84,6 +84,28 @@ def test_a_namesake_inherits_no_schedule(lab: Lab) -> None:
     equal((saved["owner"], saved["problem"]), ("root", None), "a schedule that was taken over")
 
 
+def test_the_schedules_of_a_deleted_admin_pass_to_whoever_has_deleted_it(lab: Lab) -> None:
+    control = Control(lab.host("office")).start()
+    case.decoder(lab, "hall-1"), case.encoder(lab, "news")
+    control.wait_heard("news", "hall-1")
+    control.call("PUT", "/salvos/Hall%20on", {"lines": [{"screen": "hall-1", "source": "news"}]})
+    admins = {name: Client(control.host, api.token(control, name, "admin")) for name in ("fitter", "owner", "agency")}
+    for name, admin in admins.items():
+        admin.call("PUT", f"/schedules/{name}-week", WEEKLY)
+
+    gone = admins["owner"].call("DELETE", "/accounts/fitter")
+    equal(gone["passed"], {"to": "owner", "schedules": ["fitter-week"]}, "what another admin inherits")
+    true("schedules" not in gone, "no schedule is said to stop")
+    passed = admins["owner"].call("DELETE", "/accounts/owner")["passed"]
+    equal(
+        (passed["to"], sorted(passed["schedules"])), ("root", ["fitter-week", "owner-week"]), "after deleting oneself"
+    )
+    removed = control.yoke("account", "agency", "--remove")
+    equal((removed.out, removed.err), ("agency: removed\nschedule agency-week now belongs to root\n", ""), "the output")
+    found = {(one["owner"], one["problem"]) for one in control.call("GET", "/schedules")["schedules"]}
+    equal(found, {("root", None)}, "the owners and problems")
+
+
 def test_roots_backup_changes_no_file_that_the_user_yoke_names(lab: Lab) -> None:
     need_root()
     server = Installer(lab)

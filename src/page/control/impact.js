@@ -3,7 +3,7 @@
 /**
  * @typedef {{method: string, path: string, body?: object}} PlannedEdit
  * @typedef {{accounts: string[], rooms: string[], other_rooms: boolean}} OnlyFor
- * @typedef {{type: string, name: string, lost: number, total: number, partly: number, pattern?: string, settings?: string[], date?: string, only_for?: OnlyFor}} Dependent
+ * @typedef {{type: string, name: string, lost: number, total: number, partly: number, pattern?: string, settings?: string[], date?: string, owner?: string, only_for?: OnlyFor}} Dependent
  */
 
 /** @type {(who: OnlyFor) => string} */
@@ -56,6 +56,15 @@ function patternAdvice(dependents) {
   return [...patterns].map(
     (pattern) =>
       `The replacement will not match ${pattern}. Give it a name that matches, or select its room in the preset instead.`,
+  );
+}
+
+/** @type {(dependents: Dependent[]) => string | false} */
+function passedText(dependents) {
+  const passed = dependents.filter(({ type }) => type === "passed-schedule");
+  const names = passed.map(({ name }) => scheduleText(name)).join(", ");
+  return (
+    passed.length > 0 && `These schedules will keep running, and belong to ${nameText(passed[0].owner)}: ${names}.`
   );
 }
 
@@ -124,7 +133,8 @@ async function impactOf(edits) {
   const hidden =
     answer.hidden > 0 &&
     `This affects ${count(answer.hidden, "preset, schedule or wall", "presets, schedules or walls")} outside your rooms.`;
-  return { warning: [...lines, ...patternAdvice(answer.dependents), hidden].filter(Boolean).join("\n\n") };
+  const paragraphs = [passedText(answer.dependents), ...lines, ...patternAdvice(answer.dependents), hidden];
+  return { warning: paragraphs.filter(Boolean).join("\n\n") };
 }
 
 const UNCHECKED_TEXT = "The server could not check what this affects. It checks again when you confirm.";

@@ -10,6 +10,17 @@
 
 #define PASSWORD_MAX 1024 /* more than control takes */
 
+static void print_passed(const json_t *passed)
+{
+    const json_t *name = nullptr;
+    size_t i = 0;
+
+    json_array_foreach (json_object_get(passed, "schedules"), i, name) {
+        yk_print(stdout, "schedule %s now belongs to %s", json_string_value(name),
+                 yk_client_text(passed, "to", ""));
+    }
+}
+
 static void print_account(const json_t *account)
 {
     const json_t *rooms = json_object_get(account, "rooms");
@@ -20,6 +31,7 @@ static void print_account(const json_t *account)
     }
     if (rooms == NULL) {
         yk_print(stdout, "%s: removed", yk_client_text(account, "name", ""));
+        print_passed(json_object_get(account, "passed"));
         yk_client_print_dependents(account);
     } else {
         yk_print(stdout, "%s: %s in %s%s%s", yk_client_text(account, "name", ""),

@@ -1,5 +1,5 @@
-/* What schedules lose of the changes to their single runs. The caller may edit these schedules, and
- * so sees them. */
+/* What schedules lose of the changes to their single runs, and which get another owner. The caller may
+ * edit these schedules, and so sees them. */
 #include "control/core/calls/rehearsal.h"
 #include "control/core/schedules/deferrals.h"
 #include "control/core/schedules/schedule.h"
@@ -60,6 +60,18 @@ static bool loses_deferral(struct yk_rehearsal *rehearsal, json_int_t serial)
     return false;
 }
 
+static void compare_owners(struct yk_rehearsal *rehearsal, const char *name, const json_t *before,
+                           const json_t *after)
+{
+    const char *owner = yk_text_of(before, "owner"), *heir = yk_text_of(after, "owner");
+
+    if (heir != nullptr && yk_rehearsal_names(rehearsal, "accounts", owner) &&
+        !yk_text_is(heir, yk_rehearsal_key(rehearsal, "accounts", owner))) {
+        json_object_set_new(yk_rehearsal_add_one(rehearsal, "passed-schedule", name), "owner",
+                            json_string(heir));
+    }
+}
+
 void yk_rehearsal_compare_runs(struct yk_rehearsal *rehearsal)
 {
     const char *name = NULL;
@@ -70,6 +82,7 @@ void yk_rehearsal_compare_runs(struct yk_rehearsal *rehearsal)
                                         yk_rehearsal_key(rehearsal, YK_SCHEDULES, name));
 
         compare_dates(rehearsal, record, after);
+        compare_owners(rehearsal, name, record, after);
         if (after != nullptr && loses_deferral(rehearsal, yk_integer_of(record, "serial"))) {
             yk_rehearsal_add_one(rehearsal, "deferral", name);
         }

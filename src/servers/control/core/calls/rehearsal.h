@@ -39,7 +39,7 @@ json_t *yk_rehearsal_add(struct yk_rehearsal *rehearsal, const char *type, const
 json_t *yk_rehearsal_add_one(struct yk_rehearsal *rehearsal, const char *type, const char *name);
 /* impact_devices.c: lists the devices and desks that lose something. */
 void yk_rehearsal_compare_devices(struct yk_rehearsal *rehearsal);
-/* impact_runs.c: lists the exception dates, skips and delays that schedules lose. */
+/* impact_runs.c: lists the exception dates, skips, delays and owners that schedules lose. */
 void yk_rehearsal_compare_runs(struct yk_rehearsal *rehearsal);
 /* impact_presets.c: lists the schedules, presets and walls that lose something. */
 void yk_rehearsal_compare_work(struct yk_rehearsal *rehearsal);

@@ -63,7 +63,7 @@ struct yk_schedule yk_schedule_read(const struct yk_control *control, const char
 json_t *yk_schedule_save_progress(struct yk_control *control, const struct yk_schedule *schedule);
 /* The outcome of its last run, as it is stored; NULL: none. */
 json_t *yk_schedule_last(const struct yk_control *control, json_int_t serial);
-/* For a call that renames a preset or an account: its schedules get the new name. */
+/* For a call that renames a preset or an account, or deletes an admin: its schedules get that name. */
 void yk_schedules_follow(struct yk_call *call, const char *name);
 /* For a call that saves an account. If the name is new, the schedules that a deleted account of
  * that name has left get no owner. */
