@@ -305,7 +305,7 @@ START_TEST(a_follower_stays_until_its_leader_has_acknowledged)
 }
 END_TEST
 
-START_TEST(a_follower_follows_foreign_switches_but_not_at_the_start)
+START_TEST(a_follower_follows_foreign_switches_also_from_before_the_start)
 {
     open_desk();
     bar_pair("tv-1", "pc");
@@ -316,8 +316,51 @@ START_TEST(a_follower_follows_foreign_switches_but_not_at_the_start)
     bar_pass(YK_SECOND);
     bar_control(true);
     bar_pass(10 * YK_SECOND);
-    SENT("");
+    SENT("seat>");
     STATE("anna", "screens", "shows", "sat - -");
+    bar_control(true);
+    bar_pass(10 * YK_SECOND);
+    SENT("");
+}
+END_TEST
+
+START_TEST(a_follower_that_was_switched_in_the_outage_too_stays)
+{
+    for (int is_heard_first = 0; is_heard_first < 2; is_heard_first++) {
+        trace_open();
+        CALL("root PUT /screens/tv-2 {'follows':'tv-1'}", "ok");
+        bar_control(false);
+        bar_pair("tv-1", "sat");
+        bar_pair("tv-2", "news");
+        bar_pass(YK_SECOND);
+        bar_power(is_heard_first ? "tv-1" : "tv-2", false);
+        bar_control(true);
+        bar_pass(10 * YK_SECOND);
+        bar_power(is_heard_first ? "tv-1" : "tv-2", true);
+        bar_pass(10 * YK_SECOND);
+        SENT("");
+    }
+}
+END_TEST
+
+START_TEST(a_follower_catches_up_after_its_lock_unless_it_was_switched_by_name)
+{
+    for (int is_switched = 0; is_switched < 2; is_switched++) {
+        trace_open();
+        CALL("root PUT /screens/tv-2 {'follows':'tv-1'}", "ok");
+        CALL("marc PUT /locks {'screens':['tv-2'],'minutes':1}", "ok");
+        CALL(SWITCH("anna", "tv-1", "sat"), "tv-1>sat saved, tv-2>sat locked");
+        if (is_switched) {
+            CALL(SWITCH("marc", "tv-2", "news"), "tv-2>news saved");
+        }
+        bar_pass(5 * YK_SECOND);
+        trace_sent();
+        bar_control(true);
+        bar_pass(50 * YK_SECOND);
+        SENT("");
+        bar_pass(10 * YK_SECOND);
+        SENT(is_switched ? "" : "tv-2>sat");
+    }
 }
 END_TEST
 
@@ -422,7 +465,9 @@ int main(void)
         a_foreign_switch_supersedes_and_is_logged_with_its_sender,
         a_follower_goes_after_its_leader_and_needs_no_right,
         a_follower_stays_until_its_leader_has_acknowledged,
-        a_follower_follows_foreign_switches_but_not_at_the_start,
+        a_follower_follows_foreign_switches_also_from_before_the_start,
+        a_follower_that_was_switched_in_the_outage_too_stays,
+        a_follower_catches_up_after_its_lock_unless_it_was_switched_by_name,
         a_chain_of_followers_is_refused,
         undo_leaves_what_others_have_switched_or_locked,
         undo_leaves_a_follower_that_somebody_else_has_switched,

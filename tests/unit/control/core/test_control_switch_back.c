@@ -377,6 +377,22 @@ START_TEST(an_offline_screen_goes_back_to_the_switch_that_waited_for_it)
 }
 END_TEST
 
+START_TEST(a_locked_follower_still_catches_up_after_a_talk_on_its_leader)
+{
+    open_room();
+    call("root PUT /screens/tv-2 {'follows':'tv-1'}");
+    call("anna PUT /locks {'screens':['tv-2']}");
+    call(SWITCH("marc", "tv-1", "news"));
+    present("anna", "{}");
+    call(SWITCH("anna", "tv-1", "pc"));
+    stop();
+    ALL_SHOW("news sat sat");
+    call("anna DELETE /locks/tv-2");
+    pass(SETTLED);
+    ALL_SHOW("news news sat");
+}
+END_TEST
+
 START_TEST(a_refused_way_back_is_logged_once)
 {
     open_talk();
@@ -416,6 +432,7 @@ int main(void)
                                   a_choice_before_the_talk_is_still_spared,
                                   a_talk_on_any_screen_of_a_waiting_wall_extends_the_wait,
                                   an_offline_screen_goes_back_to_the_switch_that_waited_for_it,
+                                  a_locked_follower_still_catches_up_after_a_talk_on_its_leader,
                                   a_refused_way_back_is_logged_once,
                                   nullptr};
 

@@ -87,8 +87,7 @@ static void confirm_ours(struct yk_control *control, struct yk_device *screen)
 {
     struct yk_asked *asked = &screen->asked;
     struct yk_switch_line *line = screen->sent;
-    bool may_follow =
-        line != NULL || control->now >= control->heard_at; /* nothing is switched by a start */
+    bool may_follow = line != NULL || control->now >= control->heard_at;
 
     if (line == NULL) { /* it was asked long ago, or before a restart */
         line = add_heard(control, screen, &asked->position,
@@ -111,6 +110,8 @@ static void confirm_ours(struct yk_control *control, struct yk_device *screen)
     yk_switch_decide(line, YK_RESULT_SAVED, NULL, NULL);
     if (may_follow) {
         yk_route_follow(line);
+    } else {
+        screen->position.missed = screen->position.request;
     }
 }
 
@@ -192,9 +193,13 @@ static void confirm(struct yk_control *control, struct yk_device *screen,
     if (order >= 0) {
         give_way(control, screen, sender, operation != NULL);
     }
-    /* Last, because it may switch this port again. Nothing follows a switch from before our start. */
+    /* Last, because it may switch this port again. */
     if (line != NULL && (screen->is_heard || operation != NULL)) {
         yk_route_follow(line);
+    } else if (line != NULL) {
+        /* Our start, because a follower that was switched in the outage too gets a later number. */
+        screen->position.missed = yk_control_wall_ms(control) -
+                                  (json_int_t)((control->now - control->started_at) / YK_MS);
     }
 }
 
@@ -426,6 +431,7 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     note_appliance(device, peer);
     if (device->role == YK_ROLE_CONSUMER) {
         on_pairing(control, device, peer);
+        yk_route_catch_up(control, device);
     }
     note_settings(control, device, peer, name, &before);
     yk_tile_review(control, device, peer);

@@ -25,6 +25,8 @@ void yk_route_supersede(struct yk_switch_line **place, const char *by);
 void yk_route_on_superseded(struct yk_control *control, struct yk_device *screen);
 /* Gives lines to the followers of a screen that has acknowledged this line. */
 void yk_route_follow(const struct yk_switch_line *leader);
+/* Lets a follower that has announced itself follow a switch that it has `missed`, if it may by now. */
+void yk_route_catch_up(struct yk_control *control, struct yk_device *follower);
 
 /* Records a switch that bypassed control and that the screen has not confirmed yet. */
 void yk_route_expect_foreign(struct yk_control *control, struct yk_device *screen,
