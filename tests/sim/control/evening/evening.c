@@ -4,6 +4,7 @@
 #include "change_laws.h"
 #include "clients.h"
 #include "mishaps.h"
+#include "night.h"
 #include "orders.h"
 #include "run_laws.h"
 #include "staff.h"
@@ -118,4 +119,5 @@ void evening_run(uint64_t seed)
         pass_until(bar.now + 10 * YK_SECOND);
     }
     run_laws_end();
+    night_run();
 }
