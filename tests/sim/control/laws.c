@@ -254,9 +254,12 @@ static void on_intent(const struct yk_intent *intent)
 {
     const char *id = intent->consumer.text;
     const struct screen *screen = screen_of(id);
-    const struct yk_switch_line *line = yk_device_find(bar.control, id)->sent;
+    const struct yk_device *device = yk_device_find(bar.control, id);
+    const struct yk_switch_line *line = device->sent;
 
-    if (line == NULL && is_retry(intent)) {
+    /* The step that repeats it may go on to send a new line, as for a follower that catches up. */
+    if ((line == NULL || yk_version_compare(&intent->version, &device->asked.version) < 0) &&
+        is_retry(intent)) {
         return; /* a promise of an earlier run, which was judged then */
     }
     require(json_object_get(laws.operations, intent->version.author.text) == NULL,
