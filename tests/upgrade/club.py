@@ -165,6 +165,9 @@ def club_schedules(lab, release):
     values = stable(
         pick(state, "upcoming") | {"schedules": {one["name"]: one for one in state["schedules"]}}, DERIVED | SENTENCES
     )
+    # From 0.11.0, this run ends just before the recording, and the new server clears the flag when it hears the lounge.
+    if (bulletin := values["schedules"]["Bulletin"]["last"])["result"] == "partial":
+        del bulletin["incomplete"]
     values["have a problem"] = [one["name"] for one in state["schedules"] if one["problem"]]
     values["alerts"] = {
         str(one["id"]): stable(one, DERIVED | SENTENCES) for one in admin.call("GET", "/alerts")["alerts"]
