@@ -121,7 +121,7 @@ def test_a_check_of_the_devices_names_each_node(lab: Lab) -> None:
     folder.change("tv-1", on_change=["/no/such/program"])
     folder.add_screen("tv-2", driver={"type": "jap", "host": "10.78.0.99"})
     checked = folder.run("--check", "--device")
-    refused(checked, 78, "tv-1: on_change[0]", "tv-2.json", "refused the connection")
+    refused(checked, 78, "tv-1: warning: on_change[0]", "tv-2.json", "refused the connection")
     true(
         all(line.startswith("tv-1: ") for line in checked.out.splitlines()[:-2]) and "3G RX" in checked.out, checked.out
     )
