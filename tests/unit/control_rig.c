@@ -470,7 +470,9 @@ static struct yk_caller caller_of(const char *account, const char *panel)
     struct yk_caller caller = {.surface = "test"};
 
     if (value == NULL) {
-        return (struct yk_caller){.account = account, .panel = panel, .surface = "test"};
+        return (struct yk_caller){.account = account,
+                                  .panel = panel,
+                                  .surface = strstr(panel, "@line") != nullptr ? "line" : "test"};
     }
     if (account[0] == 'u') {
         return (struct yk_caller){

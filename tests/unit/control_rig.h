@@ -114,7 +114,8 @@ void bar_control(bool on);
 void bar_step(struct yk_control_input input);
 void bar_step_clock(int64_t seconds);
 
-/* Makes a call like "anna POST /undo {}", and returns its ticket. "anna@2" is a second panel.
+/* Makes a call like "anna POST /undo {}", and returns its ticket. "anna@2" is a second panel, and
+ * "anna@line" one with the line protocol.
  * "token=X" and "session=X" call over the network, and "user=anna" as a local user. A token or session
  * that the call makes is "a" and its ticket, like "a12". */
 __attribute__((format(printf, 1, 2))) uint64_t bar_call(const char *format, ...);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "control/core/access/names.h"
+#include "control/core/model/holds.h"
 #include "control/core/model/wall_record.h"
 
 static struct yk_rights rights_of(const struct yk_matrix *matrix)
@@ -96,7 +97,7 @@ static const char *confirmed_source(const struct yk_device *screen)
 static void update_output(struct yk_matrix *matrix, const struct yk_rights *rights, unsigned output,
                           const struct yk_device *screen)
 {
-    const json_t *lock = yk_record(matrix->control, "locks", yk_device_id(screen));
+    const json_t *lock = yk_lock_on(matrix->control, yk_device_id(screen));
     const struct yk_device *source =
         screen != NULL ? yk_device_find(matrix->control, confirmed_source(screen)) : NULL;
 

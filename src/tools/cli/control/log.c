@@ -102,6 +102,7 @@ static void print_head(const json_t *row)
                *detail = yk_client_text(row, "salvo", yk_client_text(row, "text", NULL));
     json_int_t ahead_ms = json_integer_value(json_object_get(row, "clock_ahead_ms"));
     const char *schedule = yk_client_text(row, "schedule", NULL);
+    const char *takeover = yk_client_text(row, "takeover", nullptr);
     const char *presenter = yk_client_text(json_object_get(row, "presentation"), "presenter", NULL);
     char when[96] = "", distance[YK_DURATION_MAX], scheduled[YK_REFUSAL_MAX] = "";
     char actor[YK_REFUSAL_MAX] = "";
@@ -121,6 +122,8 @@ static void print_head(const json_t *row)
     if (summary != NULL) {
         what = summary;
         detail = NULL;
+    } else if (takeover != nullptr) {
+        what = strcmp(takeover, "end") == 0 ? "end of takeover" : "takeover";
     } else if (strcmp(what, "salvo") == 0) {
         what = "preset";
     }

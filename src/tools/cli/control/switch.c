@@ -102,7 +102,10 @@ static void print_salvo(const json_t *salvo)
     size_t i;
 
     yk_print(stdout, "%s%s", yk_client_text(salvo, "name", ""),
-             json_object_get(salvo, "gone") != NULL ? ": removed" : "");
+             json_object_get(salvo, "gone") != NULL             ? ": removed"
+             : json_is_true(json_object_get(salvo, "holds"))    ? " (takeover, running)"
+             : json_is_true(json_object_get(salvo, "takeover")) ? " (takeover)"
+                                                                : "");
     json_array_foreach (json_object_get(salvo, "lines"), i, line) {
         const json_t *source = json_object_get(line, "source");
         char text[YK_REFUSAL_MAX] = "";
@@ -158,10 +161,11 @@ static int run_salvo(const struct yk_options *options)
 
     if (options->list + options->records + options->remove + options->dry_run + is_wall > 1 ||
         options->list != (options->word_count == 0) ||
+        (options->end && (options->list || options->records || options->remove || is_wall)) ||
         (!options->records && (options->with_settings || options->with_channels)) ||
         (is_wall ? options->word_count < 3 : !options->records && options->word_count > 1)) {
         return yk_client_usage(
-            "NAME [--dry], --list, --record NAME [SCREEN...] [--settings] [--channels], "
+            "NAME [--end] [--dry], --list, --record NAME [SCREEN...] [--settings] [--channels], "
             "NAME --remove, NAME SCREEN... SOURCE --wall LAYOUT");
     }
     if (options->list) {
@@ -171,7 +175,8 @@ static int run_salvo(const struct yk_options *options)
     if (!options->records && !options->remove && !is_wall) {
         yk_client_append(path, "/run", "");
         return run_switching(options, path,
-                             json_pack("{s:b, s:b}", "partial", true, "dry", options->dry_run));
+                             json_pack("{s:b, s:b, s:b}", "partial", true, "dry", options->dry_run,
+                                       "end", options->end));
     }
     answer = options->remove ? yk_client_call(options, "DELETE", path, NULL, &status)
                              : yk_client_call(options, "PUT", path, salvo_body(options), &status);
@@ -233,7 +238,11 @@ const struct yk_verb yk_verb_preset = {
              "for its settings. To run a preset at set times, use \"yoke schedule\".\n"
              "\n"
              "--record includes video walls. \"NAME SCREEN... SOURCE --wall LAYOUT\" saves one\n"
-             "wall as the preset NAME without switching.\n",
+             "wall as the preset NAME without switching.\n"
+             "\n"
+             "A preset that an admin has marked as a takeover passes locks, and holds its\n"
+             "screens until --end, for at most 12 hours. A repeated start or end changes\n"
+             "nothing, and prints nothing.\n",
     .exit_statuses = EXIT_STATUSES,
     .run = run_salvo,
 };

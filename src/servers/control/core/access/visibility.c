@@ -1,6 +1,7 @@
 #include "control/core/access/visibility.h"
 
 #include "control/core/model/box_nodes.h"
+#include "control/core/model/holds.h"
 #include "control/core/model/preset_part.h"
 #include "control/core/model/record_types.h"
 #include "control/core/model/wall_record.h"
@@ -39,7 +40,8 @@ const char *yk_view_type(const struct yk_rights *rights, const char *table, cons
 {
     const struct yk_record_type *type = yk_record_type_of(table);
     const struct yk_device *device = type->is_device ? yk_device_find(rights->control, key) : NULL;
-    const json_t *record = yk_record(rights->control, table, key);
+    const json_t *record = type->view == YK_VIEW_AS_LOCK ? yk_lock_on(rights->control, key)
+                                                         : yk_record(rights->control, table, key);
 
     if ((device == NULL && record == NULL) || !is_visible(rights, type->visibility, key, record)) {
         return NULL;

@@ -4,4 +4,4 @@
 #include "control/core/model/rights.h"
 
 /* Returns a new object. */
-json_t *yk_preset_view(const struct yk_rights *rights, json_t *preset);
+json_t *yk_preset_view(const struct yk_rights *rights, const char *name);

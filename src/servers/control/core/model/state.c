@@ -150,21 +150,27 @@ void yk_record_drop(struct yk_control *control, const char *table, const char *k
     json_object_del(yk_records(control, table), key); /* last: `key` may be the table's own */
 }
 
+bool yk_record_is_over(struct yk_control *control, const json_t *record)
+{
+    json_int_t left_ms = yk_integer_of(record, "until_ms") - yk_control_wall_ms(control);
+    bool is_held =
+        yk_flag_of(record, "held") && !yk_clock_is_confirmed(&control->clocks, control->now);
+
+    return !yk_flag_of(record, "lasts") && !is_held &&
+           (left_ms <= 0 || yk_control_is_due(control, control->now + (yk_time)left_ms * YK_MS));
+}
+
 void yk_records_expire(struct yk_control *control)
 {
     for (const struct yk_record_type *type = yk_record_types; type->table != NULL; type++) {
-        json_t *records = type->expires ? yk_records(control, type->table) : NULL, *record;
+        json_t *records =
+            type->expires && !type->awaits_end ? yk_records(control, type->table) : NULL;
+        json_t *record;
         const char *key;
         void *next;
 
         json_object_foreach_safe (records, next, key, record) {
-            json_int_t left_ms = yk_integer_of(record, "until_ms") - yk_control_wall_ms(control);
-            bool is_held = yk_flag_of(record, "held") &&
-                           !yk_clock_is_confirmed(&control->clocks, control->now);
-
-            if (!yk_flag_of(record, "lasts") && !is_held &&
-                (left_ms <= 0 ||
-                 yk_control_is_due(control, control->now + (yk_time)left_ms * YK_MS))) {
+            if (yk_record_is_over(control, record)) {
                 yk_record_drop(control, type->table, key);
             }
         }

@@ -1,5 +1,6 @@
 #include "control/core/schedules/lock_waits.h"
 
+#include "control/core/model/holds.h"
 #include "control/core/schedules/scheduler_state.h"
 #include "control/core/schedules/upcoming.h"
 #include "control/core/switching/goal.h"
@@ -11,7 +12,7 @@ static constexpr json_int_t TALK_STEP_MS = 10000;
 /* In Unix ms; 0: the screen is not locked. */
 static json_int_t lock_end(const struct yk_control *control, const char *screen)
 {
-    return yk_integer_of(yk_record(control, "locks", screen), "until_ms");
+    return yk_integer_of(yk_lock_on(control, screen), "until_ms");
 }
 
 /* The device whose lock has stopped the line, or NULL. The end of a lock tunes nothing, and moves no

@@ -1,6 +1,7 @@
 #include "control/core/schedules/run_power.h"
 
 #include "control/core/model/device_status.h"
+#include "control/core/model/holds.h"
 #include "control/core/schedules/deferrals.h"
 #include "control/core/schedules/scheduler_state.h"
 
@@ -142,7 +143,7 @@ bool yk_is_harmless_miss(struct yk_control *control, const char *name, const jso
     const char *id = NULL;
 
     json_object_foreach (powers, id, power) {
-        is_harmless = is_harmless && yk_record(control, "locks", id) == NULL &&
+        is_harmless = is_harmless && yk_lock_on(control, id) == NULL &&
                       !has_stayed_on(control, yk_device_find(control, id), due_ms);
     }
     json_decref(powers);

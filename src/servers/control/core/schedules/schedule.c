@@ -265,6 +265,9 @@ json_t *yk_schedule_obstacle(struct yk_control *control, const struct yk_schedul
         return json_sprintf("preset %s was deleted; choose another preset, or remove the schedule",
                             schedule->salvo);
     }
+    if (yk_flag_of(salvo, "takeover")) {
+        return json_sprintf(YK_SCHEDULED_TAKEOVER, schedule->salvo);
+    }
 
     bool has_preset =
         yk_sees_preset(&rights, salvo) ||

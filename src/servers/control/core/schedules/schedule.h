@@ -23,6 +23,7 @@
 
 #define YK_SCHEDULES "schedules"
 #define YK_SCHEDULE_RUNS "schedule_runs"
+#define YK_SCHEDULED_TAKEOVER "preset %s is a takeover, which no schedule can run; choose another"
 #define YK_EXCEPTION_DATES "exception_dates"
 #define YK_FORMER_OWNER "former_owner" /* replaces `owner`; see yk_schedules_disown */
 #define YK_CATCH_UP_HOURS 12

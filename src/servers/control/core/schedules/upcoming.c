@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "control/core/model/holds.h"
 #include "control/core/schedules/history.h"
 #include "control/core/schedules/run_channels.h"
 #include "control/core/schedules/scheduler_state.h"
@@ -114,7 +115,7 @@ static bool meets_lock(const struct yk_control *control, const char *id, yk_loca
 {
     return !deferral->is_skipped &&
            (deferral->lock != NULL ||
-            yk_integer_of(yk_record(control, "locks", id), "until_ms") >
+            yk_integer_of(yk_lock_on(control, id), "until_ms") >
                 yk_deferral_time(yk_scheduler_zone(control), due, deferral->delay_ms));
 }
 

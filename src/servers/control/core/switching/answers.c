@@ -150,7 +150,7 @@ static void give_way(struct yk_control *control, struct yk_device *screen, const
     struct yk_switch_line *line = screen->sent;
 
     if (line != NULL && line->result == YK_RESULT_OPEN && line->is_guessed && !was_heard &&
-        line->of->undoes == 0 && yk_lock_against(control, screen, line->of->row) == NULL) {
+        line->of->undoes == 0 && yk_switch_lock(line, screen) == nullptr) {
         line->wanted.request = line->of->request;
         line->wanted.panel = line->of->panel;
         yk_choice_note(&line->wanted, line->of->panel);

@@ -14,6 +14,11 @@ void yk_choice_note(struct yk_position *position, json_int_t panel)
     }
 }
 
+json_int_t yk_choice_last_switch(const struct yk_position *position)
+{
+    return position->panel == YK_PRESET_RUN_PANEL ? position->request : position->chosen;
+}
+
 struct yk_setting_origin yk_choice_carry(struct yk_setting_origin last)
 {
     return (struct yk_setting_origin){.request =

@@ -8,6 +8,8 @@
 
 /* For a position that a request of this panel has just made. */
 void yk_choice_note(struct yk_position *position, json_int_t panel);
+/* The request of the last switch by a person or a scheduled run. */
+json_int_t yk_choice_last_switch(const struct yk_position *position);
 /* The origin of a setting that YK_AUTOMATIC_PANEL sends again. */
 struct yk_setting_origin yk_choice_carry(struct yk_setting_origin last);
 

@@ -3,9 +3,11 @@
 #include <stdlib.h>
 
 #include "control/core/model/box_nodes.h"
+#include "control/core/model/holds.h"
 #include "control/core/model/networks.h"
 #include "control/core/model/wall_record.h"
 #include "control/core/switching/switch_results.h"
+#include "control/core/switching/takeover.h"
 #include "core/site/resend.h"
 #include "core/wire/times.h"
 #include "diagnosis/decoding.h"
@@ -225,9 +227,10 @@ json_t *yk_lock_view(const struct yk_control *control, const json_t *lock)
 {
     json_int_t until_ms = yk_integer_of(lock, "until_ms");
 
-    return json_pack("{s:s?, s:s?, s:f, s:I}", "by", yk_text_of(lock, "by"), "reason",
+    return json_pack("{s:s?, s:s?, s:f, s:I, s:o*}", "by", yk_text_of(lock, "by"), "reason",
                      yk_text_of(lock, "reason"), "until", (double)until_ms / 1000, "left_ms",
-                     until_ms - yk_control_wall_ms(control));
+                     until_ms - yk_control_wall_ms(control), "takeover",
+                     json_object_get(lock, "takeover") != nullptr ? json_true() : nullptr);
 }
 
 json_t *yk_lock_text(const struct yk_control *control, const json_t *lock)
@@ -235,6 +238,9 @@ json_t *yk_lock_text(const struct yk_control *control, const json_t *lock)
     json_int_t left_ms = yk_integer_of(lock, "until_ms") - yk_control_wall_ms(control);
     const char *reason = yk_text_of(lock, "reason");
 
+    if (json_object_get(lock, "takeover") != nullptr) {
+        return json_sprintf("locked by the takeover %s", yk_text_of(lock, "by"));
+    }
     return json_sprintf("locked by %s for another %d min%s%s", yk_text_of(lock, "by"),
                         (int)((left_ms + YK_MINUTE_MS - 1) / YK_MINUTE_MS),
                         reason != NULL ? ": " : "", reason != NULL ? reason : "");
@@ -305,6 +311,11 @@ static struct yk_objection pairing_objection(const struct yk_switch_line *line,
                 "not changed, because its earlier channel was not set by yoke; choose a source"));
     }
     objection = yk_source_objection(rights, screen, &line->wanted.source);
+    /* A screen keeps a source that its room no longer offers, also through a takeover. */
+    if (objection.result == YK_RESULT_FORBIDDEN && line->of->takeover == YK_TAKEOVER_END) {
+        json_decref(objection.text);
+        objection = (struct yk_objection){};
+    }
     misfit = yk_tile_is_set(line->wanted.tile) ? yk_wall_misfit(rights->control, screen) : NULL;
     if (objection.text == NULL && misfit != NULL) {
         return refusal(yk_error_name(YK_ERROR_WALL), json_string(misfit));
@@ -340,12 +351,24 @@ void yk_switch_spare_settings(struct yk_switch *request)
     }
 }
 
+const json_t *yk_switch_lock(const struct yk_switch_line *line, const struct yk_device *screen)
+{
+    const struct yk_switch *request = line->of;
+
+    if (request->passes_locks) {
+        return line->is_follower ? yk_hold_on(request->control, yk_device_id(screen)) : nullptr;
+    }
+    if (!line->is_follower && yk_takeover_covers(request, screen)) {
+        return nullptr;
+    }
+    return yk_lock_against(request->control, screen, request->row);
+}
+
 bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights)
 {
     const struct yk_control *control = rights->control;
     const struct yk_device *screen = yk_device_find(control, line->screen.text);
-    const json_t *lock =
-        line->of->passes_locks ? NULL : yk_lock_against(control, screen, line->of->row);
+    const json_t *lock = yk_switch_lock(line, screen);
     struct yk_objection objection = line->set == NULL ? pairing_objection(line, rights, screen)
                                                       : (struct yk_objection){.text = NULL};
     bool is_admitted = false;
@@ -420,6 +443,10 @@ void yk_switch_keep_undo(const struct yk_switch_line *line, const char *member, 
     const char *key = YK_KEY_OF(line->of->request);
     json_t *record = yk_switch_undo_record(line->of);
 
+    if (line->of->takeover == YK_TAKEOVER_START) {
+        yk_takeover_keep_way_back(line, member, way_back);
+        return;
+    }
     if (!line->of->is_undoable || (record == NULL && (way_back == NULL || line->is_follower))) {
         json_decref(way_back);
         return;
@@ -512,11 +539,12 @@ static void answer(struct yk_switch *request)
     json_t *results = yk_switch_answer_results(request);
 
     count_outcomes(request, results);
-    yk_call_answer(&call, "switch",
-                   json_pack("{s:o, s:o, s:b}", "request",
-                             request->is_dry ? json_null() : json_integer(request->request),
-                             "results", results, "may_undo",
-                             yk_switch_next_undo(request->control, request->panel) != NULL));
+    yk_call_answer(
+        &call, "switch",
+        json_pack("{s:o, s:o, s:b}", "request",
+                  request->is_dry ? json_null() : json_integer(request->request), "results",
+                  results, "may_undo",
+                  yk_switch_next_undo(request->control, request->callers_panel) != NULL));
     request->is_answered = true;
     request->ticket = 0;
 }

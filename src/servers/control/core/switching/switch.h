@@ -72,11 +72,15 @@ struct yk_switch_line {
 constexpr json_int_t YK_SPARED_SOURCE = 1 << YK_SETTING_END;
 constexpr json_int_t YK_SPARED_ALL = -1;
 
+enum yk_takeover_step { YK_NO_TAKEOVER, YK_TAKEOVER_START, YK_TAKEOVER_END }; /* see takeover.h */
+
 struct yk_switch {
     struct yk_switch *next;
     struct yk_control *control;
     json_t *row; /* without its lines */
     json_int_t request, panel;
+    json_int_t callers_panel; /* whose history the answer describes */
+    enum yk_takeover_step takeover;
     const char *account; /* NULL: it did not come through control */
     uint64_t ticket;     /* of its call; 0: nobody waits */
     bool is_dry, is_undoable, is_answered;
@@ -146,6 +150,8 @@ struct yk_objection {
 };
 struct yk_objection yk_source_objection(const struct yk_rights *rights,
                                         const struct yk_device *screen, const struct yk_id *source);
+/* The lock on its screen that stops the line; NULL: none. */
+const json_t *yk_switch_lock(const struct yk_switch_line *line, const struct yk_device *screen);
 /* Decides that a line is forbidden, locked or has a source that does not fit, and returns false; or
  * true: it may go. Every line passes here just before it is sent. */
 bool yk_switch_admit(struct yk_switch_line *line, const struct yk_rights *rights);
@@ -167,7 +173,7 @@ void yk_switch_keep_undo(const struct yk_switch_line *line, const char *member, 
 /* Remembers for undo that a line leads away from this position; NULL: it has changed nothing after
  * all. */
 void yk_switch_remember(const struct yk_switch_line *line, const struct yk_position *position);
-/* Returns a new object with by, reason, until and left_ms of a lock; and a new sentence about
- * it. */
+/* Returns a new object with by, reason, until, left_ms and takeover of a lock; and a new sentence
+ * about it. */
 json_t *yk_lock_view(const struct yk_control *control, const json_t *lock);
 json_t *yk_lock_text(const struct yk_control *control, const json_t *lock);

@@ -10,6 +10,7 @@ struct yk_run {
     json_t *row;        /* more members for the log; may be NULL */
     bool is_partial;
     bool passes_locks;
+    enum yk_takeover_step takeover;
     bool continues_walls; /* its tiles are taken over from screens, each on its own */
     const json_t *spared; /* this and `as_of_ms` as in struct yk_switch */
     json_int_t as_of_ms;
@@ -43,6 +44,8 @@ bool yk_switch_check_ready(struct yk_call *call);
 bool yk_check_switch_to(struct yk_call *call, const struct yk_device *source, json_t *followers);
 /* Returns the call's switch, without lines; NULL: the call was refused. */
 struct yk_switch *yk_switch_begin(struct yk_call *call, const char *what);
+/* The same with its lines, which are admitted but not sent. */
+struct yk_switch *yk_switch_make(struct yk_call *call, const struct yk_run *run);
 /* Sends the open lines. The switch answers the call from now on. */
 void yk_switch_release(struct yk_call *call, struct yk_switch *request);
 /* Appends a refused line for a `word` or `source` that names nothing. It owns `text`. */
@@ -52,6 +55,6 @@ struct yk_switch_line *yk_switch_add_unknown(struct yk_switch *request,
 
 /* The handlers of the calls that switch; see handlers.h. */
 void yk_post_switch(struct yk_call *call);
-void yk_run_salvo(struct yk_call *call);
+void yk_run_salvo(struct yk_call *call); /* for yk_post_preset_run, which has checked the call */
 /* Refuses a list that does not have the form of a switch's lines. */
 bool yk_check_lines(struct yk_call *call, const json_t *lines);

@@ -2,7 +2,9 @@
 
 #include "control/core/model/box_nodes.h"
 #include "control/core/model/device_status.h"
+#include "control/core/model/holds.h"
 #include "control/core/switching/goal.h"
+#include "control/core/switching/takeover.h"
 #include "core/wire/times.h"
 
 #define OTHER_ROOM "also shown in another room; ask somebody who has all rooms"
@@ -73,14 +75,15 @@ static json_t *list_screens(struct yk_control *control, const struct yk_switch *
     return screens;
 }
 
+/* `request` may be NULL. */
 static const struct yk_device *first_locked(const struct yk_control *control, const json_t *screens,
-                                            const json_t *who)
+                                            const json_t *who, const struct yk_switch *request)
 {
     for (size_t i = 0; i < json_array_size(screens); i++) {
         const struct yk_device *screen =
             yk_device_find(control, json_string_value(json_array_get(screens, i)));
 
-        if (yk_lock_against(control, screen, who) != NULL) {
+        if (yk_lock_against(control, screen, who) != NULL && !yk_takeover_covers(request, screen)) {
             return screen;
         }
     }
@@ -90,7 +93,7 @@ static const struct yk_device *first_locked(const struct yk_control *control, co
 /* Returns the new members of a refusal. */
 static json_t *describe_lock(const struct yk_control *control, const struct yk_device *locked)
 {
-    const json_t *lock = yk_record(control, "locks", yk_device_id(locked));
+    const json_t *lock = yk_lock_on(control, yk_device_id(locked));
     json_t *text = yk_lock_text(control, lock);
     json_t *members = json_pack(
         "{s:o}", "text", json_sprintf("%s is %s", yk_device_name(locked), json_string_value(text)));
@@ -109,7 +112,7 @@ json_t *yk_screens_on(struct yk_control *control, const struct yk_id *source)
 struct yk_watchers yk_watchers_of(const struct yk_call *call, const struct yk_device *source)
 {
     json_t *screens = yk_screens_on(call->control, &source->entry.id);
-    const struct yk_device *locked = first_locked(call->control, screens, call->who);
+    const struct yk_device *locked = first_locked(call->control, screens, call->who, nullptr);
     bool sees_all = yk_sees_all(&call->rights, screens);
 
     json_decref(screens);
@@ -133,7 +136,7 @@ bool yk_check_watchers(struct yk_call *call, struct yk_watchers watchers)
 const struct yk_device *yk_tuning_list_screens(struct yk_switch_line *line, const json_t *who)
 {
     line->set->screens = list_screens(line->of->control, line->of, &line->screen);
-    return first_locked(line->of->control, line->set->screens, who);
+    return first_locked(line->of->control, line->set->screens, who, line->of);
 }
 
 /* After the scheduled time, somebody may have used the remote control unseen. */

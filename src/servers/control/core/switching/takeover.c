@@ -1,0 +1,72 @@
+#include "control/core/switching/takeover.h"
+
+#include "control/core/model/holds.h"
+
+bool yk_takeover_covers(const struct yk_switch *request, const struct yk_device *screen)
+{
+    if (request == nullptr || screen->kind != YK_KIND_HDMI) {
+        return false;
+    }
+    if (request->takeover == YK_TAKEOVER_START) {
+        return yk_switch_find(request, screen) != nullptr ||
+               yk_switch_find_settings(request, screen) != nullptr;
+    }
+    return request->takeover == YK_TAKEOVER_END &&
+           yk_flag_of(request->left_out, yk_device_id(screen));
+}
+
+json_t *yk_takeover_hold(const struct yk_switch_line *line)
+{
+    struct yk_control *control = line->of->control;
+    json_t *first = yk_hold_any(control);
+    json_t *record = yk_object_in(yk_records(control, YK_HOLDS), line->screen.text);
+
+    json_object_update_new(record, json_pack("{s:s, s:I}", "by", yk_text_of(line->of->row, "salvo"),
+                                             "takeover", line->of->request));
+    if (first != record) { /* all end with the first */
+        yk_record_limit(control, record, YK_TAKEOVER_MS);
+        json_object_set(record, "until_ms", json_object_get(first, "until_ms"));
+    }
+    yk_hold_changed(control, line->screen.text);
+    return record;
+}
+
+void yk_takeover_keep_way_back(const struct yk_switch_line *line, const char *member,
+                               json_t *way_back)
+{
+    /* A USB port that follows comes back with its screen. */
+    if (line->is_follower ||
+        yk_integer_of(yk_hold_any(line->of->control), "takeover") != line->of->request) {
+        json_decref(way_back);
+    } else if (way_back != nullptr) {
+        json_object_set_new(yk_takeover_hold(line), member, way_back);
+    } else {
+        json_object_del(yk_takeover_hold(line), member);
+    }
+}
+
+void yk_takeover_hand_over(struct yk_call *call, const struct yk_device *gone,
+                           const char *successor)
+{
+    const char *id = nullptr;
+    json_t *hold = nullptr;
+
+    if (yk_hold_any(call->control) == nullptr) {
+        return;
+    }
+    json_object_foreach (yk_records(call->control, YK_HOLDS), id, hold) {
+        struct yk_position before = yk_hold_way_back(hold);
+
+        if (yk_id_equal(&before.source, &gone->entry.id)) {
+            before.source = yk_id_from(successor);
+            before.tile = successor != nullptr ? before.tile : (struct yk_tile){};
+            json_array_set_new(json_object_get(yk_call_edit(call, YK_HOLDS, id), "lines"), 1,
+                               yk_position_write(&before));
+        }
+    }
+    if (successor != nullptr) {
+        yk_call_put(call, YK_HOLDS, successor,
+                    json_deep_copy(yk_record(call->control, YK_HOLDS, yk_device_id(gone))));
+    }
+    yk_call_put(call, YK_HOLDS, yk_device_id(gone), nullptr);
+}
