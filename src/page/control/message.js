@@ -25,17 +25,16 @@ const messageDurationText = (seconds) =>
       : count(seconds, "second");
 
 /**
- * 'message “Last orders” until 23:00'
+ * 'message “Last orders” until 23:00'. One without an end is a takeover's.
  * @param {Message | null | undefined} message
  */
 function messageText(message) {
   if (!message) {
     return "no message";
   }
-  const end = message.for
-    ? "for " + messageDurationText(message.for)
-    : "until " + (message.until ? clockText(message.until) : timeText(message.end));
-  return `${message.style === "full" ? "full-screen message" : "message"} \u201c${nameText(message.text)}\u201d ${end}`;
+  const end = message.until ? clockText(message.until) : message.end ? timeText(message.end) : "the takeover ends";
+  const duration = message.for ? "for " + messageDurationText(message.for) : "until " + end;
+  return `${message.style === "full" ? "full-screen message" : "message"} \u201c${nameText(message.text)}\u201d ${duration}`;
 }
 
 /**

@@ -191,7 +191,7 @@ const hasAllRooms = () => !model.me.rooms;
 const maySetUp = () => isAdmin() && hasAllRooms();
 const maySwitch = () => model.status === "live" && hasRole("staff");
 const mayOperate = () => model.status === "live" && hasRole("operator"); // lock, identify, edit presets
-const lockedOut = (screen) => Boolean(screen.lock) && screen.lock.by !== model.me.account;
+const lockedOut = (screen) => Boolean(screen.lock) && (screen.lock.takeover || screen.lock.by !== model.me.account);
 
 // A source of another room, which this account sees because it manages its files.
 const isOnlyManaged = (source) => Boolean(source.content) && !hasAllRooms() && !source.everywhere && !ordered().sourcesInRooms.has(source.id);

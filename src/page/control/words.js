@@ -133,7 +133,7 @@ function screensText(ids) {
 // ---- a screen
 
 const sinceText = (device) => device?.since ? " since " + timeText(device.since) : "";
-const lockText = (lock) => `${nameText(lock.by)} until ${timeText(lock.until)}`;
+const lockText = (lock) => lock.takeover ? "the takeover " + nameText(lock.by) : `${nameText(lock.by)} until ${timeText(lock.until)}`;
 const askedText = (screen, asked) => (screen.look === "unreached" ? "Will show " : "Switching to ") + sourceName(asked.source);
 
 // All that is to be said of a screen, as one text.

@@ -6,7 +6,7 @@
   const CSV_LINES_MAX = 200000;
   const TYPING_MS = 250;
   const SENT = ["saved", "active", "pending", "error", "waiting", "unanswered"];
-  const SURFACES = { socket: "command line", videohub: "Videohub", line: "line protocol", network: "direct", schedule: "schedule", presentation: "after its end" };
+  const SURFACES = { socket: "command line", videohub: "Videohub", line: "line protocol", network: "direct", schedule: "schedule", presentation: "after its end", takeover: "after 12 hours" };
 
   const FILTERS = [{ id: "all", title: "All entries" }, { id: "failed", title: "Failures only" }, { id: "problems", title: "Outages only" }];
 
@@ -20,7 +20,7 @@
   const isSwitch = (row) => ["switch", "salvo", "undo"].includes(row.what);
   const isFailure = (line) => !["saved", "active", "skipped"].includes(line.outcome) || line.verdict || line.caution || line.off || line.unconfirmed;
   const hasFailed = (row) => row.past_lock || row.failed || row.what === "schedule" || (isSwitch(row) && row.lines.some(isFailure));
-  const canGoBack = (row) => row.lines.some((line) => SENT.includes(line.outcome) && !line.follower &&
+  const canGoBack = (row) => !row.takeover && row.lines.some((line) => SENT.includes(line.outcome) && !line.follower &&
     (isSettingResult(line) ? isChange(line) : line.source !== line.before || !isSameTile(line.tile, line.before_tile)));
   // A wall's name also stands for its screens when they are split.
   const loggedChangeText = (/** @type {Line} */ line) => line.tile ? `${lineSourceName(line)} as a ${layoutText(line.tile)} video wall` : changeText(line);
@@ -28,6 +28,7 @@
   const whereOf = (row) => row.panel ?? (row.schedule && row.surface === "schedule" ? "schedule " + row.schedule : [SURFACES[row.surface], row.address].filter(Boolean).join(", "));
   const userText = (row) => row.sender && !row.account ? senderText(row, screenName) : nameText(whoOf(row));
   const titleOf = (row) => ["edit", "deferral", "problem", "silence", "alerts", "backup", "adoption", "box"].includes(row.what) ? capitalised(plain(row.summary))
+    : row.takeover ? `${row.takeover === "end" ? "Ended" : "Started"} ${row.salvo ? "takeover " + nameText(row.salvo) : "a takeover"}`
     : { salvo: (row.salvo ? "Ran preset " + nameText(row.salvo) : "Ran a preset") + (row.late || row.delayed ? `, due at ${timeText(row.due)}` : ""),
       schedule: row.due && `Run due at ${timeText(row.due)}`, switch: row.lines.every(isTuning) ? "Channel" : row.lines.every(isSettingResult) ? "Settings" : "Switch", undo: "Undo", lock: "Lock", unlock: "Unlock" }[row.what];
   const newestFirst = (rows) => [...rows.values()].sort((a, b) => b.request - a.request);

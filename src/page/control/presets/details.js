@@ -84,6 +84,10 @@ function updatePresetRow(element, row, preset) {
   if (hasNewInputs(gets, ordered(), wallBlocks(), preset)) {
     const named = line.tile && wallOfLines(row.lines);
     const removed = row.lines.map(({ screen }) => screen).filter(isRemovedScreen);
+    const set = { ...line.set };
+    if (preset.takeover && set.message) {
+      set.message = { text: set.message.text, style: set.message.style };
+    }
     screens.replaceChildren(
       make("b", "", named ? wallName(named) : row.title),
       named
@@ -98,7 +102,7 @@ function updatePresetRow(element, row, preset) {
     gets.replaceChildren(
       line.previous ? "Previous source" : hasRoute(line) ? presetSourceLabel(line.source) : "",
       line.tile && !named ? wallSummary(row.lines) : "",
-      make("div", hasRoute(line) ? "quiet" : "", capitalised(settingsText(line.set ?? {}))),
+      make("div", hasRoute(line) ? "quiet" : "", capitalised(settingsText(set))),
       make("small", "", row.also.length > 0 ? "Settings also apply to " + screensText(row.also) : ""),
     );
   }
@@ -156,15 +160,21 @@ function presetSettingsPart() {
   const ask = flag("ask", "Confirmation turned on.", "Confirmation turned off.");
   const byRoom = flag("by_room", "Each room can now run its part.", "Rooms can no longer run their part.");
   const byRoomRow = settingRow("Rooms can run their part", byRoom, "A room's tablet switches only its own screens.");
+  const askRow = settingRow("Confirm before running", ask);
+  const takeover = flag("takeover", "This preset is now a takeover.", "This preset is no longer a takeover.");
+  const takeoverRow = settingRow("Takeover", takeover, "Passes locks, and holds its screens until somebody ends it.");
   return {
-    root: presetSection("Settings", "", settingRow("Name", name), settingRow("Confirm before running", ask), byRoomRow),
+    root: presetSection("Settings", "", settingRow("Name", name), askRow, byRoomRow, takeoverRow),
     render(preset) {
       setField(name, preset.name);
       setField(ask, preset.ask);
       setField(byRoom, preset.by_room);
       name.disabled = ask.disabled = !mayEditPreset(preset);
-      byRoom.disabled = !mayEditPreset(preset) || !isAdmin();
-      setHidden(byRoomRow, !hasAllRooms() || (model.rooms.size === 0 && !preset.by_room));
+      setField(takeover, preset.takeover);
+      byRoom.disabled = takeover.disabled = !mayEditPreset(preset) || !isAdmin();
+      setHidden(askRow, preset.takeover);
+      setHidden(takeoverRow, !hasAllRooms());
+      setHidden(byRoomRow, preset.takeover || !hasAllRooms() || (model.rooms.size === 0 && !preset.by_room));
     },
   };
 }
@@ -195,7 +205,7 @@ function presetSchedulesPart() {
         },
       );
       setHidden(none, schedules.length > 0);
-      setUsable(add, mayOperate());
+      setUsable(add, mayOperate() && !preset.takeover);
     },
   };
 }
@@ -207,7 +217,9 @@ function presetSchedulesPart() {
 function presetHeaderPart(close) {
   const [map, title, summary, badge] = [presetMap(), make("h2"), make("p", "quiet"), make("span", "badge", "Active")];
   const preview = iconButton("eye", "Preview", () => runOpenPreset(true));
-  const run = button("Run", () => confirmSalvo(openPreset().id) && runOpenPreset(false), "primary salvo-run");
+  const press = (/** @type {Preset} */ preset) =>
+    preset.takeover ? askForTakeover(preset) : confirmSalvo(preset.id) && runOpenPreset(false);
+  const run = button("Run", () => press(openPreset()), "primary salvo-run");
   return {
     root: nest(
       make("header"),
@@ -231,8 +243,10 @@ function presetHeaderPart(close) {
             ? `; ${count(others, "other is", "others are")} not affected`
             : ""),
       );
-      setText(run, question.salvo === preset.id ? "Confirm" : "Run");
-      [preview, run].forEach((one) => setUsable(one, maySwitch()));
+      const takeoverVerb = preset.takeover && (preset.holds ? "End" : "Start");
+      setText(run, takeoverVerb || (question.salvo === preset.id ? "Confirm" : "Run"));
+      setUsable(run, preset.takeover ? mayOperate() : maySwitch());
+      setUsable(preview, preset.takeover ? mayOperate() && !preset.holds : maySwitch());
     },
   };
 }

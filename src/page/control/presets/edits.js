@@ -19,7 +19,9 @@ function choosePreset(name) {
 
 /** @param {Preset} preset */
 const mayEditPreset = (preset) =>
-  mayOperate() && (hasAllRooms() || !(preset.by_room || preset.lines.some(({ screen }) => isPattern(screen))));
+  mayOperate() &&
+  (isAdmin() || !preset.takeover) &&
+  (hasAllRooms() || !(preset.by_room || preset.lines.some(({ screen }) => isPattern(screen))));
 
 /** @param {Preset} preset */
 const presetScreens = (preset) => [...presetPlan(preset).targets.keys()];

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{id: string, name: string, lines: Line[], channels: Record<string, string>, ask: boolean, by_room: boolean, active: boolean,
- *   has_recorded_settings?: boolean}} Preset
+ *   takeover: boolean, holds: boolean, has_recorded_settings?: boolean}} Preset
  * @typedef {{route?: Line, power?: string}} PresetTarget what a preset gives to one screen
  * @typedef {{row: number, column: number, rows: number, columns: number}} MapPlace in cells
  * @typedef {{look: "source" | "off" | "kept", source?: string}} MapPaint

@@ -5,7 +5,8 @@
 const LOCK_MINUTES = [30, 60, 120, 240, 480, 1440];
 
 const lockableScreens = () => targetScreens().filter((screen) => !lockedOut(screen));
-const releasableScreens = () => targetScreens().filter((screen) => screen.lock && (isAdmin() || !lockedOut(screen)));
+const releasableScreens = () =>
+  targetScreens().filter((screen) => screen.lock && !screen.lock.takeover && (isAdmin() || !lockedOut(screen)));
 
 /**
  * @param {string[]} screens

@@ -1,6 +1,6 @@
 // preset_bar.js - the presets' buttons.
 
-/** @typedef {{id: string, name: string, active?: boolean}} PresetButton */
+/** @typedef {{id: string, name: string, active?: boolean, takeover?: boolean, holds?: boolean}} PresetButton */
 
 const ONE_ROW_PRESETS_MAX = 8;
 const PRESET_GAP_PX = 6;
@@ -9,7 +9,8 @@ const PRESET_GAP_PX = 6;
  * On two lines, and on one line with the tick. They follow the name and not the content, so that "Confirm" moves nothing.
  * @param {PresetButton} preset
  */
-function presetWidths({ name }) {
+function presetWidths(preset) {
+  const name = (preset.takeover ? "End " : "") + preset.name;
   const line = Math.max(...nameParts(name, TWO_LINES).map((part) => part.trim().length));
   const letter = name === name.toUpperCase() ? 8.5 : 7;
   return {
@@ -27,7 +28,9 @@ const presetBarWidth = (size) =>
 
 /** @param {string} id */
 function pressPreset(id) {
-  if (confirmSalvo(id)) {
+  if (model.salvos.get(id)?.takeover) {
+    askForTakeover(model.salvos.get(id));
+  } else if (confirmSalvo(id)) {
     clearSelection();
     runSalvo(id);
   }
@@ -48,16 +51,18 @@ function renderPresetBar(list) {
     salvoList(),
     (/** @type {PresetButton} */ { id }) => id,
     create,
-    (/** @type {HTMLElement & {findBy: string}} */ element, /** @type {PresetButton} */ { id, name, active }) => {
+    (/** @type {HTMLElement & {findBy: string}} */ element, /** @type {PresetButton} */ preset) => {
+      const { id, name, active, takeover, holds } = preset;
       const isAsking = question.salvo === id;
-      element.findBy = nameText(name);
-      Object.entries(presetWidths({ id, name })).forEach(([size, px]) => setStyle(element, "--" + size, px + "px"));
+      element.findBy = takeoverLabel({ name, holds });
+      Object.entries(presetWidths(preset)).forEach(([size, px]) => setStyle(element, "--" + size, px + "px"));
       element.classList.toggle("asking", isAsking);
+      element.classList.toggle("holding", Boolean(holds));
       setCutName(element.lastElementChild, isAsking ? "Confirm" : element.findBy, TWO_LINES);
       setAttribute(element, "title", element.findBy);
       setAttribute(element, "aria-label", isAsking ? "Confirm " + element.findBy : null);
-      setAttribute(element, "aria-pressed", Boolean(active));
-      setUsable(element, maySwitch());
+      setAttribute(element, "aria-pressed", Boolean(active) && !takeover);
+      setUsable(element, takeover ? mayOperate() : maySwitch());
     },
   );
 }

@@ -3,7 +3,7 @@
 /**
  * @typedef {HTMLElement & {ids: string[], findBy: string, screen?: ScreenView, marking?: number,
  *   picture?: PictureBox, marks?: HTMLElement, caption?: HTMLElement, seams?: HTMLElement}} TileButton a blank one has no parts
- * @typedef {{kind: "warning" | "message" | "lock" | "note" | "channel" | "desk" | "desk mark-warning", icon?: string, text: string}} TileMark
+ * @typedef {{kind: "warning" | "message" | "lock" | "takeover" | "note" | "channel" | "desk" | "desk mark-warning", icon?: string, text: string}} TileMark
  */
 
 /** @param {ScreenView} screen */
@@ -59,7 +59,8 @@ function tileMarks(screens, state) {
   const hasKeyboardBanner = hasOnlyKeyboard(atDesk, state); // a fault leaves room for one banner
   /** @type {TileMark[]} */
   const marks = [
-    { kind: "lock", icon: "locked", text: lock && nameText(lock.by) },
+    { kind: "lock", icon: "locked", text: lock && !lock.takeover && nameText(lock.by) },
+    { kind: "takeover", icon: "locked", text: lock?.takeover && "Takeover" },
     { kind: "channel", text: !(warning && message) && currentChannelText(state.picture) },
     { kind: "note", icon: note?.icon, text: !warning && !message && state.picture && note?.label },
     { kind: "message", icon: "message", text: !hasKeyboardBanner && message && nameText(message.text) },
