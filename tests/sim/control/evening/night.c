@@ -2,6 +2,7 @@
 
 #include "clients.h"
 #include "control/core/calls/presentations.h"
+#include "control/core/model/holds.h"
 #include "control/core/schedules/calendar.h"
 #include "core/wire/times.h"
 #include "night_laws.h"
@@ -14,7 +15,7 @@
 #define SILENT (YK_PEER_TIMEOUT + YK_SECOND)
 #define EPOCH_MINUTE (1800000000 / 60)
 
-static yk_time due;
+static yk_time due, taken_over_at;
 
 static int pick_source(void)
 {
@@ -51,16 +52,20 @@ static void switch_screen(void)
     int screen = night.has_follower && chance(500) ? venue_pick(LOUNGE) : pick_screen();
     int source = pick_source();
 
-    MUST("marc POST /switch {'screens':['%s'],'source':'%s'}", id_of(screen), id_of(source));
-    night_laws_switched(screen, source, true);
+    ASK("marc POST /switch {'screens':['%s'],'source':'%s'}", id_of(screen), id_of(source));
+    if (!is_in(night.held, screen)) {
+        night_laws_switched(screen, source, true);
+    }
 }
 
 static void set_volume(void)
 {
     int screen = pick_screen(), volume = 60 + roll(40);
 
-    MUST("marc POST /switch {'screens':['%s'],'set':{'volume':%d}}", id_of(screen), volume);
-    night_laws_volume_set(screen, volume);
+    ASK("marc POST /switch {'screens':['%s'],'set':{'volume':%d}}", id_of(screen), volume);
+    if (!is_in(night.held, screen)) {
+        night_laws_volume_set(screen, volume);
+    }
 }
 
 static void begin_talk(void)
@@ -92,9 +97,67 @@ static void end_talk(void)
     }
 }
 
+static void start_takeover(void)
+{
+    char lines[1024] = "";
+
+    night.named = chance(400) ? SCREENS : (unsigned)roll(SCREENS) + 1;
+    night.takeover_source = pick_source();
+    EACH_PLACE (screen, night.named) {
+        yk_append(lines, sizeof lines, ",", "{'screen':'%s','source':'%s','set':{'volume':%d}}",
+                  id_of(screen), id_of(night.takeover_source), TAKEOVER_VOLUME);
+    }
+    MUST("root PUT /salvos/drill {'takeover':true,'lines':[%s]}", lines);
+    taken_over_at = bar.now;
+    MUST("%s POST /salvos/drill/run {}", ONE_OF("boss", "marc@line"));
+    night.held = night.named;
+    night.held |= night.has_follower && is_in(night.named, LEADER) ? ONLY(FOLLOWER) : 0;
+    night_laws_taken_over();
+    history_count(EVENT_TAKEOVER_IN_WAIT, (night_laws_waiting() & night.held) != 0);
+}
+
+static void end_takeover(void)
+{
+    MUST("%s POST /salvos/drill/run {'end':true}", ONE_OF("boss", "marc"));
+    night.held = 0;
+    night_laws_unlocked();
+    bar_pass(YK_LISTEN_TIME + (night.off != 0 ? SILENT : 0));
+}
+
+static void toggle_takeover(void)
+{
+    if (night.held != 0) {
+        end_takeover();
+    } else {
+        start_takeover();
+    }
+}
+
+static void resist_takeover(void)
+{
+    if (night.held != 0) {
+        MUST("marc@line POST /salvos/drill/run {}");
+        ASK("root DELETE /locks/%s {'reason':'class'}", id_of(venue_pick(night.held)));
+        ASK("root POST /undo {'request':%lld}",
+            yk_integer_of(yk_hold_any(bar.control), "takeover"));
+    }
+}
+
+/* A takeover may come between, and the talk ends in it or after it. */
 static void talk(void)
 {
+    if (night.held != 0) {
+        return;
+    }
     begin_talk();
+    if (chance(300)) {
+        start_takeover();
+        bar_pass(SETTLED);
+        night_laws_check_held();
+    }
+    if (night.held != 0 && chance(500)) {
+        end_takeover();
+    }
     end_talk();
 }
 
@@ -110,6 +173,7 @@ static void replace(int place)
     venue.places[place].installed_at = bar.now;
     night.off &= ~ONLY(place);
     night_laws_replaced(place);
+    history_count(EVENT_REPLACED_IN_TAKEOVER, is_in(night.held, place));
     history_count(EVENT_REPLACED_IN_WAIT, is_in(night_laws_waiting(), place));
 }
 
@@ -170,6 +234,7 @@ static void restart_server(void)
         bar_pass(YK_SECOND);
         night_laws_switched(LEADER, source, false);
         history_count(EVENT_LEADER_SWITCHED_IN_OUTAGE, true);
+        history_count(EVENT_TAKEOVER_BYPASSED, is_in(night.held, LEADER));
     }
     start_server();
 }
@@ -198,6 +263,7 @@ static void maybe(unsigned per_mille, void (*action)(void))
     if (chance(per_mille)) {
         action();
         bar_pass(SETTLED);
+        night_laws_check_held();
     }
 }
 
@@ -275,6 +341,17 @@ static void unlock(void)
     bar_pass(YK_LISTEN_TIME);
 }
 
+/* One that has started before the run ends in time for it. */
+static void let_takeover_expire(void)
+{
+    leap_to(taken_over_at + 12 * YK_HOUR - SETTLED);
+    night_laws_check_held();
+    bar_pass(SILENT + 2 * SETTLED);
+    night.held = night.locked = 0;
+    night_laws_unlocked();
+    history_count(EVENT_TAKEOVER_EXPIRED, true);
+}
+
 static void bring_back(int screen)
 {
     if (chance(250) &&
@@ -296,20 +373,29 @@ static void bring_back(int screen)
 static void play_round(void)
 {
     static void (*const in_the_wait[])(void) = {
-        switch_screen,  switch_screen,  set_volume, talk,           talk,        replace_screen,
-        replace_screen, replace_source, grow_wall,  restart_server, delete_owner};
+        switch_screen,  switch_screen,   set_volume,      talk,           talk,
+        replace_screen, replace_screen,  replace_source,  grow_wall,      restart_server,
+        delete_owner,   toggle_takeover, toggle_takeover, resist_takeover};
 
     set_up();
     maybe(100, skip);
     maybe(150, grow_wall);
     maybe(200, delete_owner);
+    maybe(250, start_takeover);
     leap_to(due - (chance(500) ? YK_SECOND : 2 * SILENT) - SETTLED);
     maybe(350, cut_power);
     bar_pass(due - bar.now + (night.off != 0 ? SILENT : SETTLED));
     night_laws_due();
+    night_laws_check_held();
+    history_count(EVENT_RUN_MEETS_TAKEOVER, (night_laws_waiting() & night.held) != 0);
     maybe(80, skip);
-    for (int i = roll(4); i > 0; i--) {
+    for (int i = roll(5); i > 0; i--) {
         maybe(1000, in_the_wait[roll(sizeof in_the_wait / sizeof *in_the_wait)]);
+    }
+    if (night.held != 0 && taken_over_at < due && chance(300)) {
+        let_takeover_expire();
+    } else if (night.held != 0) {
+        end_takeover();
     }
     unlock();
     if (night.off != 0) {

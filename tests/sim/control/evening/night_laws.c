@@ -7,6 +7,7 @@ static struct {
     int values[BAR_SCREENS][ASPECTS];
     unsigned chosen[ASPECTS]; /* by a person, since the run's time */
     unsigned displaced, waiting, waiting_again, skipped;
+    unsigned moved, bypassed;         /* by the takeover; past it */
     unsigned counted, done, left_out; /* in the run's result */
     bool is_due, is_stopped, is_follower_behind;
 } wanted;
@@ -21,10 +22,16 @@ void night_laws_begin(void)
     }
 }
 
+/* For the rest of this file, a takeover is only a lock. */
+static unsigned locked(void)
+{
+    return night.locked | night.held;
+}
+
 /* Returns false if a lock holds the follower. */
 static bool follow(bool passes_lock)
 {
-    wanted.is_follower_behind = !passes_lock && is_in(night.locked, FOLLOWER);
+    wanted.is_follower_behind = is_in(passes_lock ? night.held : locked(), FOLLOWER);
     if (!wanted.is_follower_behind) {
         wanted.values[FOLLOWER][SOURCE] = wanted.values[LEADER][SOURCE];
     }
@@ -40,7 +47,9 @@ void night_laws_switched(int screen, int source, bool passes_lock)
 {
     int *values = wanted.values[screen];
 
-    if (values[SOURCE] != source || values[TILE] != NOTHING) { /* the same again is no choice */
+    wanted.bypassed |= ONLY(screen) & night.held;
+    /* The same again is no choice. */
+    if (values[SOURCE] != source || values[TILE] != NOTHING || is_in(night.held, screen)) {
         wanted.chosen[SOURCE] |= wanted.is_due ? ONLY(screen) : 0;
         wanted.is_follower_behind &= screen != FOLLOWER;
     }
@@ -67,6 +76,9 @@ void night_laws_displaced(int screen)
 /* The leader is paired anew, and a replacement passes locks. */
 void night_laws_replaced(int place)
 {
+    if (is_in(night.held & wanted.moved & ~wanted.bypassed, LEADER)) {
+        return; /* the takeover's end undoes that pairing */
+    }
     if (night.has_follower && (place == LEADER || (place == wanted.values[LEADER][SOURCE] &&
                                                    place != wanted.values[FOLLOWER][SOURCE]))) {
         follow(true);
@@ -106,6 +118,18 @@ bool night_laws_waits_again(int screen)
     return is_in(wanted.waiting_again, screen);
 }
 
+void night_laws_taken_over(void)
+{
+    wanted.moved = wanted.bypassed = 0;
+    EACH_PLACE (screen, night.held) {
+        const int *values = wanted.values[screen];
+
+        if (values[SOURCE] != night.takeover_source || values[TILE] != NOTHING) {
+            wanted.moved |= ONLY(screen);
+        }
+    }
+}
+
 /* ---- the run */
 
 static unsigned unit_of(int screen)
@@ -123,9 +147,9 @@ static void count(int screen, bool is_done)
 static void run_on(int screen)
 {
     int *values = wanted.values[screen];
-    bool waits = (unit_of(screen) & night.locked) != 0;
+    bool waits = (unit_of(screen) & locked()) != 0;
     bool gets_source = !waits && (unit_of(screen) & wanted.chosen[SOURCE]) == 0;
-    bool gets_volume = !is_in(night.locked | wanted.chosen[VOLUME], screen);
+    bool gets_volume = !is_in(locked() | wanted.chosen[VOLUME], screen);
 
     wanted.waiting = (wanted.waiting & ~ONLY(screen)) | (waits ? ONLY(screen) : 0);
     if (gets_source) {
@@ -160,7 +184,7 @@ void night_laws_unlocked(void)
         history_count(EVENT_FOLLOWER_CAUGHT_UP, follow(false));
     }
     EACH_PLACE (screen, wanted.waiting) {
-        if ((unit_of(screen) & night.locked) == 0) {
+        if ((unit_of(screen) & locked()) == 0) {
             run_on(screen);
         }
     }
@@ -184,6 +208,25 @@ void night_laws_check_screens(void)
         if (!is_in(wanted.displaced, screen) && !yk_text_is(source, id_of(values[SOURCE]))) {
             history_fail("a-screen-gets-what-was-last-asked", "%s shows %s, which was replaced",
                          id_of(screen), source);
+        }
+    }
+}
+
+void night_laws_check_held(void)
+{
+    EACH_PLACE (screen, night.held & ~night.off) {
+        const int *values = wanted.values[screen];
+        const int held[] = {
+            [SOURCE] = is_in(wanted.bypassed, screen) ? values[SOURCE] : night.takeover_source,
+            [TILE] = NOTHING,
+            [VOLUME] = is_in(night.named, screen) ? TAKEOVER_VOLUME : values[VOLUME]};
+
+        for (enum aspect aspect = SOURCE; aspect <= VOLUME; aspect++) {
+            if (venue_read(screen, aspect) != held[aspect]) {
+                history_fail("a-takeover-is-only-a-lock", "held %s has %s %d instead of %d",
+                             id_of(screen), venue_aspect_name(aspect), venue_read(screen, aspect),
+                             held[aspect]);
+            }
         }
     }
 }

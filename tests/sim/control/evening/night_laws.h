@@ -6,10 +6,14 @@
 
 #define LEADER LOUNGE_1
 #define FOLLOWER LOUNGE_2
+#define TAKEOVER_VOLUME 100
 
 /* The sets are of screens. night.c keeps them up to date. */
 extern struct night {
     unsigned wall, preset, locked, off;
+    unsigned held; /* by a takeover, whose preset has `named` of them */
+    unsigned named;
+    int takeover_source;
     bool has_follower;
     int source, volume; /* of the preset */
 } night;
@@ -30,11 +34,14 @@ bool night_laws_skipped(void);
 void night_laws_stopped(void);
 void night_laws_due(void);
 void night_laws_unlocked(void);
+/* A takeover has started. Its end counts as an unlock. */
+void night_laws_taken_over(void);
 /* The screens that wait for a lock. */
 unsigned night_laws_waiting(void);
 /* True if it has had the run, and has then joined a wall that waits. */
 bool night_laws_waits_again(int screen);
 
 void night_laws_check_screens(void);
+void night_laws_check_held(void);
 /* `last` is the schedule's last run, as in the API. */
 void night_laws_check_run(const json_t *last);
