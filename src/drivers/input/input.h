@@ -1,5 +1,5 @@
 /* input.h - the driver that carries a desk's keyboard and mouse to a computer
- * (docs/input-link.md). */
+ * (docs/spec/input-link.md). */
 #pragma once
 
 #include "drivers/driver.h"

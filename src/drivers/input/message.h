@@ -1,5 +1,5 @@
 /* message.h - the messages between a desk and a port, inside the encrypted link
- * (docs/input-link.md#messages). */
+ * (docs/spec/input-link.md#messages). */
 #pragma once
 
 #include "core/wire/types.h"

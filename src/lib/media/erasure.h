@@ -1,4 +1,4 @@
-/* erasure.h - the Reed-Solomon code of a block (docs/reference/stream-format.md). Any `media_count`
+/* erasure.h - the Reed-Solomon code of a block (docs/api/stream-format.md). Any `media_count`
  * of its symbols restore the others. */
 #pragma once
 

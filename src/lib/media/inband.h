@@ -1,5 +1,5 @@
 /* inband.h - what yoke's encoder adds to its transport stream: frame markers and repair data
- * (docs/reference/stream-format.md). Both travel in null packets, which other players ignore.
+ * (docs/api/stream-format.md). Both travel in null packets, which other players ignore.
  * The readers accept any bytes. */
 #pragma once
 

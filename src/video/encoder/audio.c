@@ -17,7 +17,7 @@
 #define DRIFT_MAX (RATE / 20)   /* corrected by resampling up to here */
 #define SILENCE_MAX (2 * RATE)  /* filled with silence up to here; beyond it, the time jumps */
 #define CORRECTION (RATE / 500) /* samples per second that resampling adds or removes */
-/* With its PES header, this much SMPTE 302M fills a datagram (docs/reference/stream-format.md). */
+/* With its PES header, this much SMPTE 302M fills a datagram (docs/api/stream-format.md). */
 #define DATAGRAM_SAMPLES 216
 
 static const struct coding {

@@ -1,4 +1,4 @@
-/* The bytes of markers and repair datagrams (docs/reference/stream-format.md), and pacing. */
+/* The bytes of markers and repair datagrams (docs/api/stream-format.md), and pacing. */
 #include "lib/suite.h"
 #include "media/erasure.h"
 #include "media/pacer.h"
