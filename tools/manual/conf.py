@@ -1,4 +1,4 @@
-"""Sphinx's configuration for tools/manual/build. The sidebar is derived from the table in the manual's index."""
+"""Sphinx's configuration for tools/manual/build. The sidebar is derived from the tables in the manual's indexes."""
 
 import re
 from typing import Any
@@ -54,6 +54,9 @@ def adapt(_app: Any, name: str, source: list[str]) -> None:
     source[0] = re.sub(r"(?m)^( *```)\w+$", r"\1", source[0].replace("](adr)", "](/docs/adr/README.md)"))
     if name == root_doc:
         source[0] += "".join(toctree(*group) for group in sidebar(source[0]).items())
+    elif name in ("docs/api/README", "docs/spec/README"):
+        rows = re.findall(rf"(?m)^\| {PAGE_LINK.pattern}", source[0])
+        source[0] += toctree("", {page: label for label, page in rows})
     elif re.match(r"docs/adr/\d", name):  # their own index lists them, and they would crowd a user's search
         source[0] = f"---\norphan: true\nnosearch: true\n---\n{source[0]}"
 
