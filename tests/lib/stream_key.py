@@ -1,4 +1,4 @@
-"""Decrypts a source's stream as a holder of the site key does, written from docs/protocol.md#encrypted-video."""
+"""Decrypts a source's stream as a holder of the site key does, written from docs/spec/extensions.md#encrypted-video."""
 
 import ctypes
 import hmac

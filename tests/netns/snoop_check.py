@@ -144,7 +144,7 @@ def test_extensions_and_reused_authors_are_no_violations(lab):
 
 def test_the_examples_of_the_protocol_keep_all_rules(lab):
     """Each is from another moment, so each gets an origin of its own."""
-    page = manual.text("docs/protocol.md")
+    page = manual.text("docs/protocol.md") + manual.text("docs/spec/extensions.md")
     examples = [json.loads(line) for line in re.findall(r'^\{"body":.*\}$', page, re.MULTILINE)]
     path, key = lab.dir / "examples.pcap", key_of(lab)
     secret = pathlib.Path(key).read_bytes().removesuffix(b"\n")

@@ -1,4 +1,4 @@
-/* Requests to announce (docs/protocol.md#announce): a node answers in time, but never faster than
+/* Requests to announce (docs/spec/extensions.md#announce): a node answers in time, but never faster than
  * its minimum interval, and not more than five times in a row. It returns exactly the tokens that
  * it has received, or says that some are missing. */
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* Settings (docs/protocol.md#settings): only saved values are in effect or announced, they never go
+/* Settings (docs/spec/extensions.md#settings): only saved values are in effect or announced, they never go
  * back while the process runs, resends have a cause, and the site converges. */
 #include <string.h>
 

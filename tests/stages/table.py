@@ -157,8 +157,8 @@ STAGES = [
     ),
     dev(
         "gen",
-        "src/core/wire/* src/lib/net/network.h tools/gen-* tools/dissector.lua docs/wireshark/* docs/protocol.md "
-        "docs/reference/fault-codes.md",
+        "src/core/wire/* src/lib/net/network.h tools/gen-* tools/dissector.lua docs/wireshark/* "
+        "docs/spec/extensions.md docs/reference/fault-codes.md",
         scans="src/*.def src/page/control/setting_defaults.js src/page/common/fault_table.js",
     ),
     dev("man", f"{CODE} tools/gen-man docs/man/* docs/reference/configuration.md", goals="programs"),
@@ -215,7 +215,11 @@ STAGES = [
         goals="$(or $(addprefix $(BUILD)/corpus/,$(patsubst fuzz_%,%,{tests})),$(CORPUS_PROGRAMS))",
         step_of="check-more",
     ),
-    check("vectors", f"{CORE} tests/vectors/* tests/lib/* docs/protocol.md", goals="$(BUILD)/tests/verdict"),
+    check(
+        "vectors",
+        f"{CORE} tests/vectors/* tests/lib/* docs/protocol.md docs/spec/extensions.md",
+        goals="$(BUILD)/tests/verdict",
+    ),
     check(
         "wireshark",
         "docs/wireshark/* tests/wireshark/* tests/vectors/* tests/lib/*",

@@ -1,5 +1,5 @@
 /* message_timer.h - decides when the node's own message ends, although its clock may be wrong
- * (docs/protocol.md#messages). */
+ * (docs/spec/extensions.md#messages). */
 #pragma once
 
 #include "core/site/site.h"

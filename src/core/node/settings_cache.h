@@ -1,5 +1,5 @@
 /* settings_cache.h - the newest settings of other nodes, and when to resend them to a node that
- * missed or lost them (docs/protocol.md#resending-settings). */
+ * missed or lost them (docs/spec/extensions.md#resending-settings). */
 #pragma once
 
 #include "core/site/lru_table.h"

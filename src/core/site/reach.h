@@ -1,4 +1,4 @@
-/* reach.h - where a source's stream can be received (docs/protocol.md#relays). Networks are the
+/* reach.h - where a source's stream can be received (docs/spec/extensions.md#relays). Networks are the
  * numbers of struct yk_address. They differ between observers, but their equality does not. */
 #pragma once
 

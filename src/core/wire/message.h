@@ -1,4 +1,4 @@
-/* message.h - a text that a screen shows until a given time (docs/protocol.md#messages). */
+/* message.h - a text that a screen shows until a given time (docs/spec/extensions.md#messages). */
 #pragma once
 
 #include "core/wire/types.h"

@@ -1,5 +1,5 @@
 /* model_refusal.h - settings that a device's model has refused. Their keys are no longer in `can`,
- * but a reset is accepted, and ends the warning (docs/protocol.md#settings). */
+ * but a reset is accepted, and ends the warning (docs/spec/extensions.md#settings). */
 #pragma once
 
 #include "core/wire/fault.h"

@@ -1,5 +1,5 @@
 /* network_event.h - the event in which a relay names its network and those that it hears
- * (docs/protocol.md#network). */
+ * (docs/spec/extensions.md#network). */
 #pragma once
 
 #include "core/wire/frame.h"

@@ -1,5 +1,5 @@
 /* node_event.h - the events that name one other node: `removed`, `cannot-save` and `announce`
- * (docs/protocol.md#removed). */
+ * (docs/spec/extensions.md#removed). */
 #pragma once
 
 #include "core/wire/frame.h"

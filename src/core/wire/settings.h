@@ -1,5 +1,5 @@
 /* settings.h - a node's settings: their values, their order, and their JSON form in the `set`
- * event, announcements and the settings file (docs/protocol.md#settings). */
+ * event, announcements and the settings file (docs/spec/extensions.md#settings). */
 #pragma once
 
 #include "core/wire/json.h"

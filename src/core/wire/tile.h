@@ -1,4 +1,4 @@
-/* tile.h - a screen's place in a video wall (docs/protocol.md#video-walls). */
+/* tile.h - a screen's place in a video wall (docs/spec/extensions.md#video-walls). */
 #pragma once
 
 #include "core/wire/types.h"

@@ -1,5 +1,5 @@
 /* traits.h - the optional members of an announcement that describe a node's device and abilities
- * (docs/protocol.md#traits). */
+ * (docs/spec/extensions.md#traits). */
 #pragma once
 
 #include "core/wire/mac.h"

@@ -1,5 +1,5 @@
 /* tuned.h - the trait `tuned`: what a source's TV tuner shows, and what came of the last request
- * to change it (docs/protocol.md#tv-channels). */
+ * to change it (docs/spec/extensions.md#tv-channels). */
 #pragma once
 
 #include "core/wire/json.h"

@@ -1,5 +1,5 @@
 /* ping.h - finds out whether a node hears this host, by whether it returns the token of an `announce`
- * request (docs/protocol.md#announce). No I/O, no clock: the caller sends the requests. */
+ * request (docs/spec/extensions.md#announce). No I/O, no clock: the caller sends the requests. */
 #pragma once
 
 #include "diagnosis/path.h"

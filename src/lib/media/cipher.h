@@ -1,5 +1,5 @@
 /* cipher.h - encrypts and decrypts the datagrams of a stream with libcrypto's ChaCha20-Poly1305,
- * and rejects repeated ones (docs/protocol.md#encrypted-video). */
+ * and rejects repeated ones (docs/spec/extensions.md#encrypted-video). */
 #pragma once
 
 #include "media/inband.h"

@@ -1,5 +1,5 @@
 /* seal.h - the key of an encrypted stream, and the public "seal" from which holders of the site key
- * derive it (docs/protocol.md#encrypted-video). */
+ * derive it (docs/spec/extensions.md#encrypted-video). */
 #pragma once
 
 #include "base/refusal.h"

@@ -1,5 +1,5 @@
 /* outlets.h - sends relayed frames to the control group, from one source port for each network
- * (docs/protocol.md#relays). */
+ * (docs/spec/extensions.md#relays). */
 #pragma once
 
 #include "net/socket.h"

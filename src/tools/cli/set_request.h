@@ -1,5 +1,5 @@
 /* set_request.h - sends settings to one node until it confirms them, without I/O
- * (docs/protocol.md#settings). */
+ * (docs/spec/extensions.md#settings). */
 #pragma once
 
 #include "core/site/peers.h"

@@ -1,4 +1,4 @@
-/* removal_notice.h - tells the site that a node was removed (docs/protocol.md#removed). */
+/* removal_notice.h - tells the site that a node was removed (docs/spec/extensions.md#removed). */
 #pragma once
 
 #include "cli/context.h"

@@ -1,4 +1,4 @@
-/* A screen ends its message on time, also with a wrong clock (docs/protocol.md#messages). */
+/* A screen ends its message on time, also with a wrong clock (docs/spec/extensions.md#messages). */
 #include "core/node/message_timer.h"
 #include "lib/suite.h"
 #include "unit/fullest_settings.h"

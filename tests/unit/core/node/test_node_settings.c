@@ -1,4 +1,4 @@
-/* A node saves, announces and resends settings (docs/protocol.md#settings). */
+/* A node saves, announces and resends settings (docs/spec/extensions.md#settings). */
 #include "core/node/producer.h"
 #include "lib/suite.h"
 #include "unit/rig.h"

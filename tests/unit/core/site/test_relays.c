@@ -1,4 +1,4 @@
-/* Which senders are relays, and so which network a node is in (docs/protocol.md#relays). */
+/* Which senders are relays, and so which network a node is in (docs/spec/extensions.md#relays). */
 #include "core/wire/relay_port.h"
 #include "lib/suite.h"
 #include "unit/cli_rig.h"

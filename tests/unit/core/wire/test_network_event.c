@@ -1,4 +1,4 @@
-/* The event in which a relay describes its network (docs/protocol.md#network). */
+/* The event in which a relay describes its network (docs/spec/extensions.md#network). */
 #include "core/wire/network_event.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* Tiles, bezels and layouts (docs/protocol.md#video-walls). */
+/* Tiles, bezels and layouts (docs/spec/extensions.md#video-walls). */
 #include "core/wire/settings.h"
 
 #include "lib/suite.h"

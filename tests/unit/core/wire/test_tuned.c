@@ -1,4 +1,4 @@
-/* TV channels and the trait `tuned` on the wire (docs/protocol.md#tv-channels). */
+/* TV channels and the trait `tuned` on the wire (docs/spec/extensions.md#tv-channels). */
 #include "core/wire/tuned.h"
 #include "lib/suite.h"
 

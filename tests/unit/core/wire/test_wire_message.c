@@ -1,4 +1,4 @@
-/* A message's value, its orders, and its room in a frame (docs/protocol.md#messages). */
+/* A message's value, its orders, and its room in a frame (docs/spec/extensions.md#messages). */
 #include "core/wire/frame.h"
 #include "core/wire/message_words.h"
 #include "core/wire/setting_words.h"

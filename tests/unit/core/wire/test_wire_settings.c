@@ -1,4 +1,4 @@
-/* Values, order and JSON of settings and traits (docs/protocol.md#settings). */
+/* Values, order and JSON of settings and traits (docs/spec/extensions.md#settings). */
 #include "core/wire/frame.h"
 
 #include "core/wire/setting_words.h"

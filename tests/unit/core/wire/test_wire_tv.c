@@ -1,4 +1,4 @@
-/* Video modes, and the trait `tv` (docs/protocol.md#the-tv). */
+/* Video modes, and the trait `tv` (docs/spec/extensions.md#the-tv). */
 #include "core/wire/tv.h"
 
 #include "core/wire/setting_words.h"

@@ -1,4 +1,4 @@
-/* networks.h - which networks hear each other, as their relays state it (docs/protocol.md#network).
+/* networks.h - which networks hear each other, as their relays state it (docs/spec/extensions.md#network).
  * A screen cannot play a source whose announcements it does not receive. */
 #pragma once
 

@@ -1,5 +1,5 @@
 /* setting_state.h - what control knows of a node's settings. The node holds them
- * (docs/protocol.md#settings); setting_sender.h changes them. */
+ * (docs/spec/extensions.md#settings); setting_sender.h changes them. */
 #pragma once
 
 #include "control/core/model/setting_values.h"
