@@ -1,5 +1,5 @@
 /* presenting_limits.h - the limits of a presentation's records that the encoder enforces and the
- * control server explains (docs/reference/presenting.md#limits). */
+ * control server explains (docs/api/presentation-records.md#limits). */
 #pragma once
 
 /* Without a video frame for this long, the encoder ends a presentation. */

@@ -1,4 +1,4 @@
-// records.js - the records of a presentation (docs/reference/presenting.md#records).
+// records.js - the records of a presentation (docs/api/presentation-records.md#records).
 
 const RECORD_TYPE = { h264: 1, vp8: 2, sound: 3 };
 const RECORD_MATRIX = { asEncoded: 0, bt709: 1, bt601: 6 };

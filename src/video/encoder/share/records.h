@@ -1,5 +1,5 @@
 /* records.h - splits a presenter's bytes into records, and enforces their limits
- * (docs/reference/presenting.md#records). Does no I/O. Times are microseconds. */
+ * (docs/api/presentation-records.md#records). Does no I/O. Times are microseconds. */
 #pragma once
 
 #include <stddef.h>
