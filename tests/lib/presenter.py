@@ -1,4 +1,4 @@
-"""Presents recorded video through the API, as the web UI does (docs/reference/presenting.md).
+"""Presents recorded video through the API, as the web UI does (docs/api/presentation-records.md).
 
 anna = Presenter(client, "laptop").play(slide("red"))      # client: an api.Client
 anna.frames = slide("blue")

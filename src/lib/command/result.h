@@ -1,4 +1,4 @@
-/* result.h - the one line that add, change and remove print with --json (docs/reference/nodes.md). */
+/* result.h - the one line that add, change and remove print with --json (docs/api/command-results.md). */
 #pragma once
 
 #include "command/options.h"
