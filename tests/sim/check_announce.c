@@ -1,6 +1,6 @@
-/* Requests to announce (docs/spec/extensions.md#announce): a node answers in time, but never faster than
- * its minimum interval, and not more than five times in a row. It returns exactly the tokens that
- * it has received, or says that some are missing. */
+/* Requests to announce (docs/spec/extensions.md#announce): a node answers in time, but never faster
+ * than its minimum interval, and not more than five times in a row. It returns exactly the tokens
+ * that it has received, or says that some are missing. */
 #include <stdio.h>
 
 #include "core/wire/node_event.h"

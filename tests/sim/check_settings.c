@@ -1,5 +1,5 @@
-/* Settings (docs/spec/extensions.md#settings): only saved values are in effect or announced, they never go
- * back while the process runs, resends have a cause, and the site converges. */
+/* Settings (docs/spec/extensions.md#settings): only saved values are in effect or announced, they
+ * never go back while the process runs, resends have a cause, and the site converges. */
 #include <string.h>
 
 #include "sim/check.h"

@@ -1,5 +1,6 @@
 /* own_settings.h - the node's own settings: received, saved, and only then in effect
- * (docs/spec/extensions.md#settings). It shares nothing with the pairing, so it cannot delay one. */
+ * (docs/spec/extensions.md#settings). It shares nothing with the pairing, so it cannot delay
+ * one. */
 #pragma once
 
 #include "core/node/outbox.h"

@@ -1,5 +1,6 @@
 /* tune_expiry.h - decides until when a new `tv_channel` may still be tuned, so that a late message
- * does not undo what somebody has chosen with the remote control (docs/spec/extensions.md#tv-channels). */
+ * does not undo what somebody has chosen with the remote control
+ * (docs/spec/extensions.md#tv-channels). */
 #pragma once
 
 #include "core/site/site.h"

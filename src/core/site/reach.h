@@ -1,5 +1,5 @@
-/* reach.h - where a source's stream can be received (docs/spec/extensions.md#relays). Networks are the
- * numbers of struct yk_address. They differ between observers, but their equality does not. */
+/* reach.h - where a source's stream can be received (docs/spec/extensions.md#relays). Networks are
+ * the numbers of struct yk_address. They differ between observers, but their equality does not. */
 #pragma once
 
 #include "core/wire/stream_address.h"

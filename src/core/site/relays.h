@@ -1,5 +1,6 @@
 /* relays.h - decides whether a datagram comes from a relay, and so from another network
- * (docs/spec/extensions.md#relays). Any sender may use a relay's port, so further evidence is required. */
+ * (docs/spec/extensions.md#relays). Any sender may use a relay's port, so further evidence is
+ * required. */
 #pragma once
 
 #include "core/site/receiver.h"

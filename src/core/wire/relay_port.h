@@ -1,5 +1,6 @@
-/* relay_port.h - the UDP source ports and DSCP of relayed frames (docs/spec/extensions.md#relays). A relay
- * cannot change a signed frame, so it sends the frames of each other network from a port of its own. */
+/* relay_port.h - the UDP source ports and DSCP of relayed frames (docs/spec/extensions.md#relays).
+ * A relay cannot change a signed frame, so it sends the frames of each other network from a port of
+ * its own. */
 #pragma once
 
 #include "core/wire/types.h"

@@ -1,4 +1,5 @@
-/* tv.h - the trait `tv`: what is connected to a screen's video port (docs/spec/extensions.md#the-tv). */
+/* tv.h - the trait `tv`: what is connected to a screen's video port
+ * (docs/spec/extensions.md#the-tv). */
 #pragma once
 
 #include "core/wire/json.h"

@@ -1,5 +1,6 @@
 /* link_wire.h - the messages of an encrypted import: those between the two hosts, inside TLS, and
- * those between an agent and its link process, yoke-usb-link (docs/spec/extensions.md#encrypted-usb). */
+ * those between an agent and its link process, yoke-usb-link
+ * (docs/spec/extensions.md#encrypted-usb). */
 #pragma once
 
 #include "core/wire/auth.h"

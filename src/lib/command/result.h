@@ -1,4 +1,5 @@
-/* result.h - the one line that add, change and remove print with --json (docs/api/command-results.md). */
+/* result.h - the one line that add, change and remove print with --json
+ * (docs/api/command-results.md). */
 #pragma once
 
 #include "command/options.h"

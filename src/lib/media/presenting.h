@@ -4,8 +4,8 @@
  * the first packet, without a terminator. All later packets are a struct yk_presenting_message.
  *
  * Each presentation has a pipe of its own, into which the server copies the presenter's bytes
- * (docs/api/presentation-records.md#records). The server ends a presentation by closing the pipe, and
- * the encoder then discards what it has not sent. */
+ * (docs/api/presentation-records.md#records). The server ends a presentation by closing the pipe,
+ * and the encoder then discards what it has not sent. */
 #pragma once
 
 #include <stdbool.h>

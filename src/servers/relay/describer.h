@@ -1,6 +1,6 @@
 /* describer.h - makes the relay's only frame of its own: the `network` event, from which the
- * control server learns which networks hear each other (docs/spec/extensions.md#network). No I/O and no
- * clock. */
+ * control server learns which networks hear each other (docs/spec/extensions.md#network). No I/O
+ * and no clock. */
 #pragma once
 
 #include "relay/settings.h"

@@ -7,7 +7,8 @@
 
 #define SEEDS 300
 
-/* A node's cadence as docs/spec/extensions.md#announce gives it, and the network between it and us. */
+/* A node's cadence as docs/spec/extensions.md#announce gives it, and the network between it and
+ * us. */
 struct world {
     bool is_deaf, is_at_limit, is_foreign, is_dead;
     bool is_full; /* its announcements have no room for a token */

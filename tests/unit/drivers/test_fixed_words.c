@@ -1,4 +1,5 @@
-/* The words that released programs match (docs/spec/extensions.md#fixed-words). Never update them. */
+/* The words that released programs match (docs/spec/extensions.md#fixed-words). Never update
+ * them. */
 #include <string.h>
 
 #include "drivers/usbip/outcome.h"

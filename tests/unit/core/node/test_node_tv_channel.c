@@ -1,4 +1,5 @@
-/* How long a TV channel may be tuned, and the room of `tuned` (docs/spec/extensions.md#tv-channels). */
+/* How long a TV channel may be tuned, and the room of `tuned`
+ * (docs/spec/extensions.md#tv-channels). */
 #include "lib/suite.h"
 #include "unit/fullest_settings.h"
 #include "unit/rig.h"

@@ -1,5 +1,6 @@
-/* networks.h - which networks hear each other, as their relays state it (docs/spec/extensions.md#network).
- * A screen cannot play a source whose announcements it does not receive. */
+/* networks.h - which networks hear each other, as their relays state it
+ * (docs/spec/extensions.md#network). A screen cannot play a source whose announcements it does not
+ * receive. */
 #pragma once
 
 #include "control/core/model/devices.h"

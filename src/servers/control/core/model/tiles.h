@@ -1,5 +1,6 @@
 /* tiles.h - a screen's part of a video wall. The tile belongs to its position (devices.h), and
- * travels as a setting that is bound to the pairing's version (docs/spec/extensions.md#settings). */
+ * travels as a setting that is bound to the pairing's version
+ * (docs/spec/extensions.md#settings). */
 #pragma once
 
 #include "control/core/model/devices.h"
