@@ -63,7 +63,7 @@ CONTROL_MUTANTS = [
         "YK_LOCK_OWNER(who)) ? NULL : lock;",
         "YK_LOCK_OWNER(who)) ? lock : lock;",
     ),
-    Mutant("operator-ends-any-lock", "calls/locks.c", "call->rights.rank == YK_RANK_ADMIN ||", "true ||"),
+    Mutant("operator-ends-any-lock", "calls/locks.c", "call->rights.rank == YK_RANK_ADMIN);", "true);"),
     Mutant("unlock-needs-no-reason", "calls/locks.c", "} else if (reason == NULL) {", "} else if (false) {"),
     # switching
     Mutant("kinds-need-not-match", "switching/switch.c", "source->kind != screen->kind", "false"),
