@@ -1,5 +1,5 @@
 /* backup_access.h - lets root open the database for a backup or restore, at a path that another user
- * may have chosen (docs/reference/threat-model.md#running-as-root). */
+ * may have chosen (docs/spec/threat-model.md#running-as-root). */
 #pragma once
 
 #include "control/database/store_sql.h"

@@ -1,4 +1,4 @@
-/* The line protocol for control systems and scripts (docs/reference/panel-protocols.md#line-protocol). A request
+/* The line protocol for control systems and scripts (docs/api/panel-protocols.md#line-protocol). A request
  * is answered when all before it are, and it has one of `reply`, `status` and `watch`. */
 #include <ctype.h>
 #include <stdlib.h>

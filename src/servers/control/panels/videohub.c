@@ -1,4 +1,4 @@
-/* The server's side of Blackmagic's Videohub Ethernet protocol (docs/reference/panel-protocols.md#videohub). */
+/* The server's side of Blackmagic's Videohub Ethernet protocol (docs/api/panel-protocols.md#videohub). */
 #include <stdlib.h>
 
 #include "control/core/model/values.h"

@@ -1,4 +1,4 @@
-/* labels.h - names as Videohub clients can use them (docs/reference/panel-protocols.md#labels). */
+/* labels.h - names as Videohub clients can use them (docs/api/panel-protocols.md#labels). */
 #pragma once
 
 #include <stdbool.h>
