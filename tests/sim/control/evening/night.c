@@ -344,10 +344,14 @@ static void unlock(void)
 /* One that has started before the run ends in time for it. */
 static void let_takeover_expire(void)
 {
+    leap_to(due + LOCK_MINUTES * MINUTE);
+    bar_pass(SILENT);
+    night.locked = 0;
+    night_laws_unlocked();
     leap_to(taken_over_at + 12 * YK_HOUR - SETTLED);
     night_laws_check_held();
     bar_pass(SILENT + 2 * SETTLED);
-    night.held = night.locked = 0;
+    night.held = 0;
     night_laws_unlocked();
     history_count(EVENT_TAKEOVER_EXPIRED, true);
 }
