@@ -1,6 +1,5 @@
 """The Videohub server. Each line that any of these clients gets is checked by lib/panel.py."""
 
-import pathlib
 import re
 import signal
 import socket
@@ -11,7 +10,7 @@ import case
 from case import equal, true
 from control import outcomes
 from lab import wait_for
-from panel import INPUTS, LOCKS, OUTPUTS, ROUTING, TELNET_OPTIONS, Site
+from panel import INPUTS, LOCKS, OUTPUTS, ROUTING, TELNET_OPTIONS, Site, need_pyatem
 
 DUMP = ["PROTOCOL PREAMBLE:\nVersion: 2.8",
         "VIDEOHUB DEVICE:\nDevice present: true\nModel name: yoke\nFriendly name: Harbour Bar\nUnique ID: HEX\nVideo inputs: 4\n"
@@ -79,8 +78,7 @@ def test_the_dump_and_the_answer_to_each_kind_of_block(lab):
 
 
 def test_pyatem_switches_and_sees_switches_and_refusals(lab):
-    if not pathlib.Path("/usr/lib/python3/dist-packages/pyatem").is_dir():
-        raise case.Skip("python3-pyatem is not installed")
+    need_pyatem()
     site = Site(lab)
     site.control.switch(["tv-2"], "pc")
     site.call("PUT", "/locks", {"screens": ["tv-2"]})

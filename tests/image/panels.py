@@ -16,7 +16,7 @@ from panel import Hub, Line
 from pc import IMAGE, LIMIT_S
 from tv import Picture
 
-PANELS = ("docs/control/panels.md", "Enable the protocols")
+PANELS = ("docs/control/panels.md", "Set the protocols in control.json")
 COPY = ("docs/control/setup.md", "Edit control.json on a first box")
 EXAMPLE_ADDRESS = "10.0.9.5"
 

@@ -1,5 +1,6 @@
 """Clients of control's Videohub server and line protocol, and a site for them."""
 
+import pathlib
 import re
 import select
 import socket
@@ -47,6 +48,11 @@ class Site:
     def saved(self):
         """The number of each screen's source, by the screens' own disks."""
         return [(None, *SOURCES).index(one.saved()["pairing"]["producer"]) for one in self.screens]
+
+
+def need_pyatem():
+    if not pathlib.Path("/usr/lib/python3/dist-packages/pyatem").is_dir():
+        raise case.Skip("python3-pyatem is not installed")
 
 
 def wait_surface(control, name, why=None):

@@ -12,7 +12,7 @@ const SHOWN_AS = {
   password: ["host", "port", "tls", "user"],
 };
 /** Lists in which two people can add and remove items without a conflict. */
-const SET_MEMBERS = ["days", "except", "screens", "rooms", "content", "to"];
+const SET_MEMBERS = ["days", "except", "screens", "rooms", "content", "addresses", "to"];
 
 /** @type {(a: unknown, b: unknown) => boolean} */
 const isSameValue = (a, b) => JSON.stringify(a ?? null) === JSON.stringify(b ?? null);

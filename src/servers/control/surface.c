@@ -59,13 +59,17 @@ void yk_surface_step(struct yk_surface *surface, struct yk_control_input *input)
 
 void yk_surface_report(struct yk_surface *surface, const struct yk_refusal *problem)
 {
+    static const struct yk_refusal none = {};
     char listen[YK_ENDPOINT_TEXT_MAX];
-    bool is_open = problem->text[0] == 0;
-    json_t *facts =
-        json_pack("{s:s, s:s, s:b, s:b, s:o, s:O*, s:s*}", "name", surface->name, "listen",
-                  yk_endpoint_text(listen, &surface->endpoint), "read_only", surface->is_read_only,
-                  "open", is_open, "why", yk_text_value(problem->text), "hosts", surface->hosts,
-                  "origin", surface->origin);
+    bool is_open = problem != nullptr && problem->text[0] == 0;
+
+    problem = problem != nullptr ? problem : &none;
+
+    json_t *facts = json_pack(
+        "{s:s, s:s, s:b, s:b, s:o, s:O*, s:s*, s:o*}", "name", surface->name, "listen",
+        yk_endpoint_text(listen, &surface->endpoint), "read_only", surface->is_read_only, "open",
+        is_open, "why", yk_text_value(problem->text), "hosts", surface->hosts, "origin",
+        surface->origin, "configured", surface->is_configured ? json_true() : nullptr);
 
     if (is_open && !surface->is_open) {
         yk_log_kind(YK_LOG_INFO, "surface", "%s: listening on %s", surface->name, listen);

@@ -27,6 +27,7 @@ struct yk_surface {
     const char *name; /* as in the configuration */
     struct yk_endpoint endpoint;
     bool is_read_only;
+    bool is_configured; /* as in the API's Surface */
     json_t *hosts;      /* as in the API's Surface, and the surface's own; NULL: none */
     const char *origin; /* as in the API's Surface; NULL: none */
     /* Called at the start, and each second while the surface is not open; it ends, at once or
@@ -58,5 +59,5 @@ uint64_t yk_surface_ticket(struct yk_surface *surface);
 /* Gives the core an input. Its effects, which may include the answer, are performed before this
  * returns. */
 void yk_surface_step(struct yk_surface *surface, struct yk_control_input *input);
-/* Says that the surface is open (`problem` is ""), or why it is not. */
+/* Says that the surface is open (`problem` is ""), or why it is not. NULL: it is closed, as wanted. */
 void yk_surface_report(struct yk_surface *surface, const struct yk_refusal *problem);

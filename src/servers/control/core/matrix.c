@@ -20,6 +20,13 @@ enum yk_matrix_access yk_matrix_access(const struct yk_matrix *matrix)
     return rights_of(matrix).rank == YK_RANK_NONE ? YK_MATRIX_NO_ACCOUNT : YK_MATRIX_OPEN;
 }
 
+json_t *yk_matrix_addresses(const struct yk_matrix *matrix)
+{
+    const char *account = yk_name_account(matrix->control, matrix->account);
+
+    return json_object_get(yk_record(matrix->control, "accounts", account), "addresses");
+}
+
 /* ---- cells */
 
 void yk_matrix_touch(struct yk_matrix *matrix, enum yk_column column, unsigned index)

@@ -42,6 +42,9 @@ enum yk_matrix_access {
 /* Whether a surface without a sign-in may act for the account. */
 enum yk_matrix_access yk_matrix_access(const struct yk_matrix *matrix);
 
+/* The account's `addresses`; may be NULL. Each edit of the account replaces the list. */
+json_t *yk_matrix_addresses(const struct yk_matrix *matrix);
+
 /* Reads the core again, if that has changed. The access has to be open. */
 void yk_matrix_update(struct yk_matrix *matrix);
 /* Makes a cell count as changed. */

@@ -23,6 +23,8 @@
 
 struct server {
     struct yk_panels panels;
+    struct yk_panel_settings settings;
+    json_t *addresses; /* the account's list that `settings` has followed; may be NULL */
     int fd;
     uv_poll_t *listener; /* NULL: it does not listen */
     struct yk_mdns *mdns;
@@ -60,6 +62,11 @@ static void disconnect_all(struct server *server)
 
 /* ---- new connections */
 
+static bool is_unused(const struct yk_panel_settings *settings)
+{
+    return !settings->is_configured && settings->allow_count == 0;
+}
+
 static bool is_allowed(const struct yk_panel_settings *settings, struct in_addr peer)
 {
     char interface[IF_NAMESIZE];
@@ -69,7 +76,7 @@ static bool is_allowed(const struct yk_panel_settings *settings, struct in_addr 
             return true;
         }
     }
-    return settings->allow_count == 0 &&
+    return settings->is_configured && settings->allow_count == 0 &&
            (ntohl(peer.s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET ||
             yk_interface_in(peer, 32, interface));
 }
@@ -77,6 +84,7 @@ static bool is_allowed(const struct yk_panel_settings *settings, struct in_addr 
 static void admit(struct yk_panels *panels, int fd, struct in_addr peer)
 {
     const char *name = panels->surface.name, *too_many = panels->dialect->too_many;
+    bool is_configured = panels->settings->is_configured;
     char address[INET_ADDRSTRLEN];
     unsigned count = 0, from_there = 0;
     struct yk_panel *panel;
@@ -87,9 +95,9 @@ static void admit(struct yk_panels *panels, int fd, struct in_addr peer)
         from_there += yk_text_is(panel->address, address);
     }
     if (!is_allowed(panels->settings, peer)) {
-        yk_log(YK_LOG_WARNING,
-               "%s: rejected connection from %s; if it is a panel, add it to %s.allow", name,
-               address, name);
+        yk_log(YK_LOG_WARNING, "%s: rejected connection from %s; if it is a panel, add it to %s%s",
+               name, address, is_configured ? name : "Settings > Accounts > Panel addresses",
+               is_configured ? ".allow" : "");
     } else if (count >= PANELS_MAX || from_there >= AN_ADDRESS_MAX) {
         yk_log(YK_LOG_WARNING, "%s: too many connections (%u of %u are from %s); close unused ones",
                name, from_there, count, address);
@@ -171,6 +179,9 @@ static void open_server(struct yk_surface *surface)
     const char *account = server->panels.settings->account;
     struct yk_refusal why;
 
+    if (is_unused(&server->settings)) {
+        return;
+    }
     server->access = yk_matrix_access(&server->panels.matrix);
     switch (server->access) {
     case YK_MATRIX_LOADING:
@@ -192,6 +203,30 @@ static void open_server(struct yk_surface *surface)
     }
     disconnect_all(server);
     yk_surface_report(surface, &why);
+}
+
+/* Opens or closes the port, and ends the connections of addresses that were removed. */
+static void follow_addresses(struct server *server, json_t *addresses)
+{
+    struct yk_panels *panels = &server->panels;
+
+    json_decref(server->addresses);
+    server->addresses = json_incref(addresses);
+    yk_panel_settings_follow(&server->settings, addresses);
+    for (struct yk_panel *panel = LIST_FIRST(&panels->list), *next; panel != nullptr;
+         panel = next) {
+        next = LIST_NEXT(panel, link);
+        if (!is_allowed(&server->settings, (struct in_addr){inet_addr(panel->address)})) {
+            yk_panel_end(panel, "its address was removed");
+            yk_panel_close(panel);
+        }
+    }
+    if (is_unused(&server->settings)) {
+        stop_listening(server);
+        yk_surface_report(&panels->surface, nullptr);
+    } else if (server->listener == nullptr) {
+        open_server(&panels->surface);
+    }
 }
 
 /* ---- turns */
@@ -253,8 +288,15 @@ static void on_turn(uv_prepare_t *turn)
     struct server *server = turn->data;
     struct yk_panels *panels = &server->panels;
     uint64_t revision = yk_control_revision(panels->matrix.control);
+    json_t *addresses =
+        server->settings.is_configured ? nullptr : yk_matrix_addresses(&panels->matrix);
 
-    if (yk_matrix_access(&panels->matrix) != server->access) {
+    if (addresses != server->addresses) {
+        follow_addresses(server, addresses);
+        uv_timer_start(&server->due, on_due, 0, 0); /* its step may concern other surfaces */
+    } else if (is_unused(&server->settings)) {
+        return;
+    } else if (yk_matrix_access(&panels->matrix) != server->access) {
         open_server(&panels->surface);
         uv_timer_start(&server->due, on_due, 0, 0); /* its step may concern other surfaces */
     } else if (panels->has_work || (revision != server->revision && !postpone_refresh(server))) {
@@ -294,6 +336,7 @@ static void close_server(struct yk_surface *surface)
         serve_all(&server->panels, false); /* the last answers */
     }
     disconnect_all(server);
+    json_decref(server->addresses);
     server->handles = 2;
     uv_close((uv_handle_t *)&server->turn, on_closed);
     uv_close((uv_handle_t *)&server->due, on_closed);
@@ -302,19 +345,17 @@ static void close_server(struct yk_surface *surface)
 void yk_panels_add(struct yk_surfaces *all, struct yk_control *core,
                    const struct yk_panel_settings *settings, const struct yk_dialect *dialect)
 {
-    struct server *server;
+    struct server *server = yk_allocate(sizeof *server);
 
-    if (settings->name == NULL) {
-        return;
-    }
-    server = yk_allocate(sizeof *server);
+    server->settings = *settings;
     server->panels.surface = (struct yk_surface){.name = settings->name,
                                                  .endpoint = settings->listen,
                                                  .is_read_only = settings->is_read_only,
+                                                 .is_configured = settings->is_configured,
                                                  .open = open_server,
                                                  .perform = perform,
                                                  .close = close_server};
-    server->panels.settings = settings;
+    server->panels.settings = &server->settings;
     server->panels.dialect = dialect;
     server->panels.matrix.control = core;
     server->panels.matrix.account = settings->account;

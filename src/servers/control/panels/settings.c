@@ -32,6 +32,12 @@ static bool read_allow(struct yk_panel_settings *settings, const json_t *list,
     return true;
 }
 
+void yk_panel_settings_follow(struct yk_panel_settings *settings, const json_t *addresses)
+{
+    settings->allow_count = 0; /* a list that cannot be read admits nobody */
+    read_allow(settings, addresses, &(struct yk_refusal){});
+}
+
 bool yk_panel_settings_read(struct yk_panel_settings *settings, const json_t *root,
                             const char *name, struct yk_refusal *why)
 {
@@ -41,13 +47,15 @@ bool yk_panel_settings_read(struct yk_panel_settings *settings, const json_t *ro
     const char *listen = is_videohub ? "9990" : "9756";
     char slot[YK_JSON_PATH_MAX];
 
-    if (object == NULL) {
-        return true;
-    }
     settings->name = name;
-    settings->account = "panels";
+    settings->is_configured = object != nullptr;
+    settings->account = YK_PANELS_ACCOUNT;
     settings->site = yk_text_of(json_object_get(root, "site"), "name");
     yk_json_path(slot, name, "listen");
+    if (!settings->is_configured) {
+        return yk_endpoint_parse(&settings->listen, is_videohub ? "0.0.0.0:9990" : "0.0.0.0:9756",
+                                 slot, YK_EXIT_CONFIG, why);
+    }
     return yk_members_check(object, name, known, sizeof known / sizeof *known - !is_videohub,
                             why) &&
            yk_member_string(object, name, "listen", YK_NAME_MAX, &listen, why) &&
