@@ -38,7 +38,8 @@ def test_a_renewal_keeps_the_authority_whatever_the_clock_says(lab):
     equal(server.renew(745), page, "shortly before the end")
     equal(server.renew(746), set(), "a day later")
     equal(server.renew(-18000, 75, "before this program was built"), set(), "with a clock that was lost")
-    equal(server.renew(7000), {*page, "authority.crt"}, "with a clock that is far ahead")
+    equal(server.renew(7000), page, "in the authority's twentieth year")
+    equal(server.renew(11000), {*page, "authority.crt"}, "with a clock that is far ahead")
     equal(server.renew(0), page, "after its correction")
     command(["openssl", "verify", "-CAfile", trusted, "-verify_ip", server.host.address, server.folder / "page.crt"])
 

@@ -11,7 +11,7 @@
 #include "control/pem_files.h"
 #include "control/web_address.h"
 
-#define AUTHORITY_DAYS 3653
+#define AUTHORITY_DAYS 7305
 
 /* An authority is free in a kind of name that its constraints leave out, so without a name they get
  * one that nobody has. */
@@ -267,7 +267,7 @@ static void print_unfit_dates(const X509 *authority)
 static void print_new_authority(const char *path, bool is_replacement)
 {
     yk_print(stdout,
-             "%s: created a CA certificate, restricted to this server and valid for 10 years.",
+             "%s: created a CA certificate, restricted to this server and valid for 20 years.",
              path);
     if (is_replacement) {
         puts("The names or addresses changed, or the previous CA is no longer usable.\nInstall the "
