@@ -49,3 +49,28 @@ def test_the_printed_code_leads_to_a_new_password_and_a_new_code(lab):
         admin.wait_text("#bars", "does not open older backups")
         take_shot(admin, "new-code-phone")
     equal(venue.control.call("GET", "/state")["boxes"]["recovery"]["state"], "ready", "the new code")
+
+
+def test_the_page_names_the_account_that_a_code_resets_or_creates(lab):
+    venue = Venue(lab, {"Bar": ["TV 1"]}, ["News"], real=False)
+    venue.put("accounts", "Olga", role="admin", password="the lost one")
+    with venue.page("Olga", "admin") as person:
+        person.tab("setup/backup")
+        person.press("Make a new code")
+        write(person, "Your password", "the lost one", "Enter")
+        person.wait_text("dialog[open]", "If the password of Olga is lost")
+        code = person.text(".recovery-code")
+        person.press("I have saved it")
+        person.wait("no dialog", lambda: person.text("dialog") is None)
+        person.open("about:blank")
+        person.devtools("Network.clearBrowserCookies")
+        person.open(person.home)
+        person.press("Forgot your password?")
+        write(person, "Recovery code", code, "Enter")
+        person.wait_text("dialog[open]", "sign in as Olga with this password")
+        true("created" not in person.text("dialog[open]"), "an old account is called new")
+
+        person.open("about:blank")
+        person.open(venue.control.call("POST", "/link", {"rescue": True})["link"])  # as for a code in yoke.txt
+        person.wait_text("dialog[open]", "The code has created the account admin.")
+        take_shot(person, "created-admin")

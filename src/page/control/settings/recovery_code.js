@@ -44,7 +44,11 @@ const recoveryCode = (() => {
           `For ${siteName ? nameText(siteName) : "the yoke site"} at ${addressForOthers().host}, made on ${dateText(Date.now())}.`,
         ),
         make("p", "recovery-code", code),
-        make("p", "", "If the password is lost, choose \u201cForgot your password?\u201d on the sign-in page."),
+        make(
+          "p",
+          "",
+          `If the password of ${nameText(model.me.account)} is lost, choose \u201cForgot your password?\u201d on the sign-in page.`,
+        ),
         make(
           "p",
           "",
@@ -96,7 +100,7 @@ const recoveryCode = (() => {
     const password = ownPasswordField();
     const text = hasKey()
       ? "The old code ends when you print or confirm the new one."
-      : "The code can sign in as admin, so enter your password again.";
+      : "The code can sign in to your account, so enter your password again.";
     const keys =
       due?.reason === "former-admin"
         ? " Because an admin has left, the boxes then get new keys, which all older backups lack. Download a new backup next."

@@ -22,9 +22,15 @@
       "",
       `A code signs you in only once. From now on, sign in as ${nameText(model.me.account)} with this password.`,
     );
+    const created = make(
+      "p",
+      "form-warning",
+      `The code has created the account ${nameText(model.me.account)}. Your own account keeps its password; ` +
+        "you can set a new one under Settings > Accounts.",
+    );
     openDialog(
       "Choose a new password",
-      [hint, account, ...password.parts],
+      [model.me.new_account ? created : "", hint, account, ...password.parts],
       "Save password",
       () => password.check() ?? save(password.value()),
     );

@@ -109,9 +109,9 @@ bool yk_recovery_confirm(struct yk_call *call)
     if (matches(control, YK_RECOVERY_DRAFTS, &code)) {
         yk_call_put(call, YK_RECOVERY_DRAFTS, YK_RECOVERY_CODE, NULL);
         yk_call_put(call, YK_RECOVERY, YK_RECOVERY_CODE,
-                    json_pack("{s:s, s:s, s:I}", "verifier", yk_recovery_verifier(&code).hex, "key",
-                              yk_recovery_sealing_key(&code).hex, "made_ms",
-                              yk_control_wall_ms(control)));
+                    json_pack("{s:s, s:s, s:I, s:s}", "verifier", yk_recovery_verifier(&code).hex,
+                              "key", yk_recovery_sealing_key(&code).hex, "made_ms",
+                              yk_control_wall_ms(control), "account", call->rights.account));
         call->row = yk_row_new(control, call->who, "edit");
         json_object_set_new(call->row, "summary", json_string("made a new recovery code"));
         call->then = answer_confirmed;

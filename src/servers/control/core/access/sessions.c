@@ -4,6 +4,7 @@
 #include "control/core/access/names.h"
 #include "control/core/access/passwords.h"
 #include "control/core/access/recovery_code.h"
+#include "control/core/model/recovery.h"
 #include "core/wire/hash.h"
 
 #define IDLE_MS (12 * 60 * YK_MINUTE_MS)
@@ -123,15 +124,17 @@ json_t *yk_session_view(const struct yk_call *call)
     const json_t *account = yk_record(call->control, "accounts", rights.account);
     bool is_rescued = !yk_password_needs_old(call) && call->is_remote && !call->is_read_only &&
                       yk_record(call->control, YK_RESCUES, YK_RESCUE_RECORD) != NULL;
+    bool is_new = is_rescued && yk_flag_of(account, "by_link") && !yk_is_site_owner(account);
 
     return json_pack(
-        "{s:s, s:s, s:O?, s:s?, s:b, s:b, s:b, s:b, s:b, s:o*}", "account", rights.account, "role",
-        yk_rank_name(call->is_read_only ? YK_RANK_VIEWER : rights.rank), "rooms", rights.rooms,
-        "panel", yk_text_of(call->who, "panel"), "lasts",
+        "{s:s, s:s, s:O?, s:s?, s:b, s:b, s:b, s:b, s:b, s:o*, s:o*}", "account", rights.account,
+        "role", yk_rank_name(call->is_read_only ? YK_RANK_VIEWER : rights.rank), "rooms",
+        rights.rooms, "panel", yk_text_of(call->who, "panel"), "lasts",
         yk_flag_of(yk_record(call->control, "sessions", call->digest), "lasts"), "has_password",
         yk_text_of(account, "password") != NULL, "has_token", yk_text_of(account, "token") != NULL,
         "needs_old_password", yk_password_needs_old(call), "first_visit",
-        is_first_visit(call, account), "rescued", is_rescued ? json_true() : NULL);
+        is_first_visit(call, account), "rescued", is_rescued ? json_true() : NULL, "new_account",
+        is_new ? json_true() : nullptr);
 }
 
 void yk_sessions_end(struct yk_call *call, const char *account)
@@ -162,9 +165,9 @@ void yk_links_end(struct yk_call *call)
 }
 
 /* Logs that somebody has become admin without a password, and raises the alert. */
-static void note_rescue(struct yk_call *call, const char *means)
+static void note_rescue(struct yk_call *call, const char *means, const char *account)
 {
-    json_t *summary = json_sprintf("%s was used to sign in as admin", means);
+    json_t *summary = json_sprintf("%s was used to sign in as %s", means, account);
 
     call->row = yk_row_new(call->control, call->who, "edit");
     json_object_set(call->row, "summary", summary);
@@ -205,7 +208,7 @@ void yk_post_link(struct yk_call *call)
         }
     }
     if (yk_flag_of(call->body, "rescue")) {
-        note_rescue(call, "a new code in yoke.txt");
+        note_rescue(call, "a new code in yoke.txt", YK_FIRST_ADMIN);
         call->then = answer_link;
     } else {
         answer_link(call, NULL);
@@ -243,10 +246,13 @@ static const char *admit_by_recovery_code(struct yk_call *call)
         return NULL;
     }
 
-    const char *admin = provide_admin(call);
+    const char *maker =
+        yk_text_of(yk_record(call->control, YK_RECOVERY, YK_RECOVERY_CODE), "account");
+    const char *admin =
+        yk_has_site(yk_record(call->control, "accounts", maker)) ? maker : provide_admin(call);
 
     json_object_set_new(call->who, "account", json_string(admin));
-    note_rescue(call, "the recovery code");
+    note_rescue(call, "the recovery code", admin);
     return admin;
 }
 

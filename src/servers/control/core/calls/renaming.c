@@ -2,6 +2,7 @@
 #include "control/core/access/name_check.h"
 #include "control/core/access/names.h"
 #include "control/core/calls/handlers.h"
+#include "control/core/model/recovery.h"
 #include "control/core/schedules/schedule.h"
 
 /* Accounts keep their rights, and salvos their lines. */
@@ -58,6 +59,7 @@ static void follow_account(struct yk_call *call, const char *name)
     follow_account_in(call, "sessions", "account", name);
     follow_account_in(call, "locks", "by", name);
     follow_account_in(call, "notices", "account", name);
+    follow_account_in(call, YK_RECOVERY, "account", name);
     if (yk_text_is(call->rights.account, call->name)) {
         json_object_set_new(call->who, "account", json_string(name));
         call->rights.account = yk_text_of(call->who, "account");

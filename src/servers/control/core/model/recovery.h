@@ -1,6 +1,7 @@
 /* recovery.h - the records of the recovery code and of sealed copies. No view shows a key.
  *
- *   recovery          code: verifier, key (for sealing), made_ms, used; empty once it is discarded;
+ *   recovery          code: verifier, key (for sealing), made_ms, account (its maker; may be
+ *                     missing), used; empty once it is discarded;
  *                     exposed: exists from when an admin leaves until the next code is confirmed
  *   recovery_drafts   code: verifier, of a code that has been shown, but not confirmed
  *   recovery_copy     sealed: counter and time_ms of the newest copy; see reminder.h for the others
