@@ -9,3 +9,7 @@
             "page_" #name "_end: .byte 0\n"                         \
             ".previous\n");                                         \
     extern __attribute__((visibility("hidden"))) const char page_##name[], page_##name##_end[]
+
+/* The members of a struct yk_http_file for the embedded file `name`. */
+#define YK_PAGE_BYTES(name) .bytes = page_##name, .end = page_##name##_end
+#define YK_PAGE_GZIP(name) .gzip = page_##name, .gzip_end = page_##name##_end

@@ -1,5 +1,6 @@
 """The calls of the web API, its events, and the lines of docs/reference/control-api.md."""
 
+import gzip
 import json
 import datetime
 import re
@@ -134,9 +135,29 @@ def present(control, boss):
         boss.call("DELETE", path)
 
 
+def check_compression(client):
+    def get(path, codings):
+        response = client.send("GET", path, Accept_Encoding=codings).getresponse()
+        return [response.headers[name] for name in ("Content-Encoding", "Vary", "Cache-Control")], response.read()
+
+    for path in ("/page.js", "/page.css"):
+        plain = get(path, None)
+        equal(plain[0], [None, "Accept-Encoding", "no-store"], f"the headers of the plain {path}")
+        for codings in ("br", "br, gzip;q=0", "gzip; q=0.0, deflate"):
+            true(get(path, codings) == plain, f"{path} is plain for {codings}")
+        for codings in ("gzip, deflate, br", "br;q=0, gzip;q=0.5"):
+            headers, body = get(path, codings)
+            equal(headers, ["gzip", "Accept-Encoding", "no-store"], f"the headers of {path} for {codings}")
+            true(gzip.decompress(body) == plain[1], f"{path} has the same content")
+            equal(body[3:8], bytes(5), "the name and time in the header, which would differ between builds")
+        equal(client.send("GET", path + ".gz").getresponse().status, 404, f"{path}.gz")
+    equal(get("/api/v1/state", "gzip")[0][0], None, "the coding of a response of the API")
+
+
 def test_every_call_gives_every_status_of_the_openapi_document(lab):
     control = api.bar(lab)
     boss, stranger = Client(control.host, api.token(control)), Client(control.host)
+    check_compression(boss)
     equal(stranger.send("GET", "/api/v1/openapi.json").getresponse().read(), api.OPENAPI.read_bytes(), "the document")
     stream = boss.call("GET", "/events")
     go_well_and_badly(control, boss)

@@ -130,6 +130,35 @@ static void redirect_to_fragment(struct yk_http_request *request)
                     (const char *const[]){"Location", target});
 }
 
+static bool accepts_gzip(struct yk_http_request *request)
+{
+    const char *codings = request_header(request, "Accept-Encoding", nullptr);
+    const char *gzip = codings != nullptr ? strstr(codings, "gzip") : nullptr;
+    char weight[8];
+
+    return gzip != nullptr &&
+           (sscanf(gzip, "gzip ; q=%7[0-9.]", weight) != 1 || strtod(weight, nullptr) > 0);
+}
+
+static void answer_file(struct connection *connection, const struct yk_http_file *file)
+{
+    bool is_compressed = file->gzip != nullptr && accepts_gzip(&connection->request);
+    const char *bytes = is_compressed ? file->gzip : file->bytes;
+    const char *end = is_compressed ? file->gzip_end : file->end;
+
+    connection->response = response_finish(MHD_create_response_from_buffer((size_t)(end - bytes),
+                                                                           (void *)(uintptr_t)bytes,
+                                                                           MHD_RESPMEM_PERSISTENT),
+                                           file->type);
+    if (connection->response != nullptr && file->gzip != nullptr) {
+        MHD_add_response_header(connection->response, "Vary", "Accept-Encoding");
+        if (is_compressed) {
+            MHD_add_response_header(connection->response, "Content-Encoding", "gzip");
+        }
+    }
+    connection_enter(connection, ANSWERED);
+}
+
 /* Answers a whole request, or leaves it waiting. Returns a document, which stays the server's. */
 static struct MHD_Response *route(struct connection *connection)
 {
@@ -144,15 +173,8 @@ static struct MHD_Response *route(struct connection *connection)
         }
     }
     for (size_t i = 0; i < content->file_count && is_reading(request); i++) {
-        const struct yk_http_file *file = &content->files[i];
-
-        if (strcmp(request->path, file->path) == 0) {
-            connection->response =
-                response_finish(MHD_create_response_from_buffer((size_t)(file->end - file->bytes),
-                                                                (void *)(uintptr_t)file->bytes,
-                                                                MHD_RESPMEM_PERSISTENT),
-                                file->type);
-            connection_enter(connection, ANSWERED);
+        if (strcmp(request->path, content->files[i].path) == 0) {
+            answer_file(connection, &content->files[i]);
             return NULL;
         }
     }

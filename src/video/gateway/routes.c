@@ -285,8 +285,8 @@ bool yk_gateway_open_port(struct yk_gateway *gateway, struct yk_endpoint endpoin
                           struct yk_refusal *why)
 {
     static const struct yk_http_file files[] = {
-        {"/page.css", "text/css; charset=utf-8", page_css, page_css_end},
-        {"/page.js", "text/javascript; charset=utf-8", page_js, page_js_end}};
+        {"/page.css", "text/css; charset=utf-8", YK_PAGE_BYTES(css)},
+        {"/page.js", "text/javascript; charset=utf-8", YK_PAGE_BYTES(js)}};
     const struct yk_http_content content = {.owner = gateway,
                                             .files = files,
                                             .file_count = sizeof files / sizeof *files,

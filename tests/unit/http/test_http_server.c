@@ -89,7 +89,8 @@ static size_t read_stream(void *owner, struct yk_http_cursor *cursor, char *out)
 }
 
 static const char page[] = "a page";
-static const struct yk_http_file files[] = {{"/", "text/plain", page, page + sizeof page - 1}};
+static const struct yk_http_file files[] = {
+    {"/", "text/plain", .bytes = page, .end = page + sizeof page - 1}};
 static const struct yk_http_document documents[] = {{"/short", "text/plain", make_short},
                                                     {"/slow", "text/plain", make_slow}};
 static const struct yk_http_content content = {.files = files,
