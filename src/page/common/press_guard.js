@@ -1,5 +1,5 @@
-// press_guard.js - a pointer's press counts, unless it is the second of a double click, or its control has just
-// changed its meaning. Keys and screen readers are not guarded.
+// press_guard.js - a pointer's press counts, unless it is the second of a double click, or something other than
+// the user has just changed its control's meaning. Keys and screen readers are not guarded.
 
 const PRESS_GUARD_MS = 400;
 
@@ -26,16 +26,14 @@ const pressGuardDelay = (() => {
   const PRESSED = `${CONTROLS}, [role=grid] :is(td, th)`;
   const MEASURED = `${CONTROLS}, [role=grid] tr`; // a grid has too many cells
   const FIELDS = "input:not([type=checkbox], [type=radio], [type=file]), select, textarea";
-  const PAGE_COVERS = "dialog[open], .popup[open]"; // these take presses anywhere in the window
-  const WHOLE_WINDOW = new DOMRect(0, 0, 1e6, 1e6);
 
-  /** @typedef {{controls: Map<Element, DOMRect>, covers: Map<Element, DOMRect>, until?: number, isScrolled?: boolean}} Layout */
+  /** @typedef {{controls: Map<Element, DOMRect>, covers: Map<Element, DOMRect>}} Layout */
 
   /** @type {Layout} */
   let layout = { controls: new Map(), covers: new Map() };
-  /** @type {Layout[]} those at which a press may still be aimed */
-  let pastLayouts = [];
-  let changedAt = 0;
+  /** @type {{before: Layout, after: Layout, at: number}[]} those that a press may not have been aimed at yet */
+  let changes = [];
+  let changedAt = 0; // of the first mutation since the last survey
   let surveyTimer = 0;
   /** @type {{control: Element & {repeats?: boolean} | null, x: number, y: number, at: number} | null} the last press that has counted */
   let last = null;
@@ -55,37 +53,34 @@ const pressGuardDelay = (() => {
   function survey() {
     clearTimeout(surveyTimer);
     surveyTimer = 0;
-    pastLayouts = pastLayouts.filter(({ until }) => changedAt - until < PRESS_GUARD_MS);
-    pastLayouts.push({ ...layout, until: changedAt });
+    const before = layout;
     layout = { controls: measure(MEASURED), covers: measure(".covers") };
-    document.querySelectorAll(PAGE_COVERS).forEach((cover) => layout.covers.set(cover, WHOLE_WINDOW));
+    changes = changes.filter(({ at }) => changedAt - at < PRESS_GUARD_MS);
+    changes.push({ before, after: layout, at: changedAt });
   }
 
   function noteChange() {
-    changedAt = performance.now();
+    changedAt = surveyTimer ? changedAt : performance.now();
     surveyTimer ||= setTimeout(survey, SURVEY_DELAY_MS);
   }
 
-  // People follow their own scrolling, so what it moves keeps its meaning.
-  function noteScroll() {
-    [layout, ...pastLayouts].forEach((one) => (one.isScrolled = true));
+  // People expect what their own press or scrolling changes, so that counts as long past.
+  function noteOwnChange() {
     noteChange();
+    changedAt = -Infinity;
   }
 
   /**
-   * Whether the same press would have reached the control in an earlier layout.
-   * @type {(past: Layout, control: Element, x: number, y: number) => boolean}
+   * Whether the same press would have reached the control before a change.
+   * @type {(change: (typeof changes)[0], control: Element, x: number, y: number) => boolean}
    */
-  function wasThere(past, control, x, y) {
+  function wasThere({ before, after }, control, x, y) {
     const isHit = (/** @type {DOMRect} */ box) => x >= box.left && x <= box.right && y >= box.top && y <= box.bottom;
-    const [old, present] = [past, layout].map(({ controls }) => controls.get(control));
-    if ([...past.covers].some(([cover, box]) => !layout.covers.has(cover) && isHit(box))) {
+    const [old, present] = [before, after].map(({ controls }) => controls.get(control));
+    if ([...before.covers].some(([cover, box]) => !after.covers.has(cover) && isHit(box))) {
       return false;
     }
-    if (!old || !present) {
-      return !present;
-    }
-    return past.isScrolled || isHit(old) || Math.hypot(old.x - present.x, old.y - present.y) <= MOVE_PX;
+    return !present || (Boolean(old) && (isHit(old) || Math.hypot(old.x - present.x, old.y - present.y) <= MOVE_PX));
   }
 
   /** @type {(target: Element, x: number, y: number) => number} when the control got its meaning */
@@ -94,7 +89,7 @@ const pressGuardDelay = (() => {
       survey();
     }
     const control = target.closest(MEASURED);
-    const times = pastLayouts.filter((past) => !wasThere(past, control, x, y)).map(({ until }) => until);
+    const times = changes.filter((change) => !wasThere(change, control, x, y)).map(({ at }) => at);
     for (let element = target; element; element = element.parentElement) {
       times.push(guardedAt.get(element) ?? -Infinity);
     }
@@ -166,6 +161,8 @@ const pressGuardDelay = (() => {
     } else {
       const control = /** @type {Element} */ (event.target).closest(PRESSED);
       last = { control, x: event.clientX, y: event.clientY, at: event.timeStamp };
+      noteOwnChange();
+      requestAnimationFrame(noteOwnChange); // a slow device draws the result after the survey
     }
   }
 
@@ -185,7 +182,7 @@ const pressGuardDelay = (() => {
   addEventListener("keydown", () => (ignored = null), true);
   addEventListener("input", holdSlider, true);
   addEventListener("change", holdSlider, true);
-  addEventListener("scroll", noteScroll, true);
+  addEventListener("scroll", noteOwnChange, true);
   addEventListener("resize", noteChange);
   new MutationObserver(noteChange).observe(document.body, {
     subtree: true,
