@@ -1,6 +1,7 @@
 """One press does one thing, and no honest press is dropped. Events carry their own times, whatever the machine's load."""
 
 import datetime
+import itertools
 import time
 
 from case import equal, true
@@ -18,6 +19,14 @@ WATCH = """window.passed = new Set();
 window.lifts = 0;
 addEventListener("pointerup", () => lifts++, true);
 document.addEventListener("click", ({timeStamp}) => passed.add(timeStamp), true)"""
+WATCH_CLOSING = """window.closedAt = new Promise((done) =>
+  document.querySelector("dialog").addEventListener("close", () => done(Date.now() / 1000)))"""
+
+
+def tap_at(person: Person, place: dict[str, float], when: float) -> None:
+    person.run("return new Promise((done) => setTimeout(done, arguments[0]))", 1000 * (when - time.time()))
+    person.devtools("Input.dispatchTouchEvent", type="touchStart", touchPoints=[place], timestamp=when)
+    person.devtools("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[], timestamp=when)
 
 
 def press_series(person: Person, what: str, pointer: str, *gaps_s: float, counts_clicks: bool = False) -> int:
@@ -29,11 +38,10 @@ def press_series(person: Person, what: str, pointer: str, *gaps_s: float, counts
     when = time.time()
     for number, gap_s in enumerate((0, *gaps_s), 1):
         when += gap_s
-        person.run("return new Promise((done) => setTimeout(done, arguments[0]))", 1000 * (when - time.time()))
         if pointer == "touch":
-            person.devtools("Input.dispatchTouchEvent", type="touchStart", touchPoints=[place], timestamp=when)
-            person.devtools("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[], timestamp=when)
+            tap_at(person, place, when)
         else:
+            person.run("return new Promise((done) => setTimeout(done, arguments[0]))", 1000 * (when - time.time()))
             click = {"button": "left", "clickCount": number if counts_clicks else 1, "timestamp": when, **place}
             person.devtools("Input.dispatchMouseEvent", type="mousePressed", **click)
             person.devtools("Input.dispatchMouseEvent", type="mouseReleased", **click)
@@ -86,6 +94,37 @@ def test_a_second_press_counts_unless_it_is_half_of_a_double_click(lab: Lab) -> 
         check_switch_and_select(venue, anna)
         anna.resize(SIZES[0])
         check_sticky_button(venue, anna)
+
+
+def test_a_tap_just_after_a_dialog_selects_its_screen(lab: Lab) -> None:
+    venue = Venue(lab, {"Bar": numbered("TV", 4)}, ["Sky"], real=False)
+    venue.crowd.update("bar-tv-1", can=["message"])
+    wait_device(venue, "bar-tv-1", can=["message"])
+    with venue.page(size=SIZES[2]) as anna:
+        for slowdown, gap_s in itertools.product((1, 4), (0.15, 0.3, 0.45)):
+            anna.select("bar-tv-1")
+            place = anna.find("[data-screen=bar-tv-4]")
+            anna.act("Message")
+            write(anna, "Text", "x")
+            anna.run(WATCH_CLOSING)
+            show = anna.find("Show")
+            anna.devtools("Emulation.setCPUThrottlingRate", rate=slowdown)
+            tap_at(anna, show, time.time())
+            tap_at(anna, place, anna.run("return closedAt") + gap_s)
+            anna.settle()
+            anna.devtools("Emulation.setCPUThrottlingRate", rate=1)
+            equal(anna.run("return [...selection.screens]"), ["bar-tv-4"], f"{gap_s} s later, {slowdown} times slower")
+
+        anna.select()
+        tile = anna.find("[data-screen=bar-tv-1]")
+        anna.select("bar-tv-1")
+        more = anna.find("More actions")
+        anna.select()
+        start = time.time() + 0.5
+        tap_at(anna, tile, start)
+        anna.settle()
+        tap_at(anna, more, start + 0.3)
+        anna.wait("the menu that the tap before has revealed", lambda: anna.text("#actions .popup[open]") is not None)
 
 
 def test_a_double_click_toggles_once_and_selects_a_word(lab: Lab) -> None:
@@ -152,18 +191,20 @@ def test_undo_does_nothing_else_and_channel_1_is_like_any_other(lab: Lab) -> Non
         equal(anna.text(".channel-keys"), None, "the keypad")
 
 
-def test_a_long_bar_leaves_the_head_of_a_phone_free(lab: Lab) -> None:
+def test_a_long_bar_leaves_the_head_free(lab: Lab) -> None:
     with Venue(lab, {"Bar": ["TV 1"]}, ["Sport"], real=False).page(size=SIZES[2]) as anna:
         anna.run(
             "frame.shown.bars = () => [{text: arguments[0], isUrgent: true, actions: {'Make a code'() {}, Later() {}}}]; wantRender()",
             "A former admin may have the recovery code or a backup, which can still take over the site.",
         )
-        anna.find("Later")
-        head, bar, tab = anna.run(
-            "return ['head', 'bars', 'tabs'].map((id) => byId(id).getBoundingClientRect().toJSON())"
-        )
-        true(head["bottom"] <= bar["top"] and bar["bottom"] <= tab["top"], f"the bar at {bar} covers nothing")
-        take_shot(anna, "long-bar")
+        for size in (SIZES[2], (1280, 800)):
+            anna.resize(size)
+            anna.find("Later")
+            head, bar, tab = anna.run(
+                "return ['head', 'bars', 'tabs'].map((id) => byId(id).getBoundingClientRect().toJSON())"
+            )
+            true(head["bottom"] <= bar["top"] and bar["bottom"] <= tab["top"], f"the bar at {bar} covers nothing")
+            take_shot(anna, f"long-bar-{size[0]}")
 
 
 def test_the_queue_outlasts_a_look_at_another_browser_tab(lab: Lab) -> None:

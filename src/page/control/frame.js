@@ -261,7 +261,8 @@ function renderFrame() {
   const signsIn = model.status === "signed-out" && (!model.me || frame.wantsSignIn || frame.hasDeadLink);
   const tabs = model.me && !signsIn ? allowedTabs() : [];
   const wanted = tabs.find((tab) => "#" + tab.id === location.hash.split("/")[0]) || tabs[0] || null;
-  const bars = signsIn ? [] : [...statusBars(), ...clockBars(), ...model.notes.flatMap(noteBar), ...(model.me ? frame.tabs : []).flatMap((tab) => tab.bars?.() ?? []), ...frame.passedLocks.flatMap(passedLockBar)];
+  const tasks = (model.me && !signsIn ? frame.tabs : []).flatMap((tab) => tab.bars?.() ?? []);
+  const bars = signsIn ? [] : [...statusBars(), ...clockBars(), ...model.notes.flatMap(noteBar), ...tasks, ...frame.passedLocks.flatMap(passedLockBar)];
   const isOnTop = (bar) => bar.isGrave || bar.isUrgent;
   setAttribute(document.body, "data-status", model.status);
   setHidden(byId("head"), !wanted);
@@ -273,6 +274,7 @@ function renderFrame() {
     byId("sign-in").querySelector("input").focus();
   }
   renderBars(byId("bars"), bars.filter(isOnTop));
+  byId("bars").classList.toggle("has-task", tasks.some(isOnTop));
   if (wanted !== frame.shown) {
     showTab(wanted);
   }

@@ -60,7 +60,7 @@ const reminder = (() => {
       return [];
     }
     const dismiss = () => saveEdit("Dismissed the notice.", () => api("DELETE", pathOf("reminders", due.reason)));
-    const isUrgent = due.is_urgent && !frame.read.has(notice); // it then covers the page's head
+    const isUrgent = due.is_urgent && !frame.read.has(notice);
     const actions = {
       [LABELS[due.remedy]]: () => remedy(due),
       ...(offersSiteKey(due) && { "Site key": offerSiteKey }),
