@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import time
 
 from case import equal
 from engineer import choose, dialog, write
@@ -34,6 +35,14 @@ def test_a_message_is_shown_removed_and_put_into_a_preset(lab):
         shoot(admin, "phone")
         admin.resize(SIZES[0])
         shoot(admin, "desktop")
+        end = int(time.time()) + 7201
+        venue.control.call("POST", "/switch", {"screens": ["lobby"], "set": {"message": {"text": "Tpyo", "end": end}}})
+        admin.wait_text(".tile", "Tpyo")
+        admin.act("Message")
+        write(admin, "Text", *"Typo")
+        shoot(admin, "reopened")
+        admin.press("Show")
+        wait_settings(venue, ["lobby"], message={"text": "Typo", "style": "banner", "end": end})
         admin.act("Message")
         admin.does("Remove message", answer="no message")
         admin.act("Show captions")

@@ -53,7 +53,13 @@ function messageFields(old) {
     ],
     old?.style ?? "banner",
   );
-  const end = selectOf([...MESSAGE_DURATIONS, ...other, ["until", "Until a time"]], old?.until ? "until" : seconds);
+  const kept = old?.end ? [["kept", "Until " + timeText(old.end)]] : [];
+  // A time that somebody has entered is a whole minute. A duration that is running out begins again.
+  const keepsEnd = old?.end % 60 === 0 || old?.end > serverNow() + seconds;
+  const end = selectOf(
+    [...kept, ...MESSAGE_DURATIONS, ...other, ["until", "Until a time"]],
+    keepsEnd ? "kept" : old?.until ? "until" : seconds,
+  );
   const until = inputOf({ type: "time", value: old?.until ?? "" });
   const untilField = labelled("Until", until);
   const update = () => {
@@ -72,7 +78,11 @@ function messageFields(old) {
     value: () => ({
       text: text.value,
       style: style.value,
-      ...(until.required ? { until: until.value } : { for: Number(end.value) }),
+      ...(until.required
+        ? { until: until.value }
+        : end.value === "kept"
+          ? { end: old.end }
+          : { for: Number(end.value) }),
     }),
   };
 }
