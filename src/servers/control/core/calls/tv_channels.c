@@ -21,6 +21,20 @@ static json_t *keep_channel(struct yk_call *call, const char *member, const json
     return yk_setting_value(&values, YK_SETTING_TV_CHANNEL);
 }
 
+static bool check_last_is_new(struct yk_call *call, const json_t *kept)
+{
+    size_t last = json_array_size(kept) - 1;
+    const char *channel = yk_text_of(json_array_get(kept, last), "channel");
+
+    for (size_t i = 0; i < last; i++) {
+        if (yk_text_is(yk_text_of(json_array_get(kept, i), "channel"), channel)) {
+            return yk_call_refuse(call, YK_ERROR_SYNTAX,
+                                  "favourites: channel %s is listed twice; remove one", channel);
+        }
+    }
+    return true;
+}
+
 static bool add_favourite(struct yk_call *call, json_t *kept, size_t index, json_t *item)
 {
     const char *name = yk_text_is(yk_text_of(item, "name"), "") ? NULL : yk_text_of(item, "name");
@@ -42,7 +56,8 @@ json_t *yk_keep_favourites(struct yk_call *call, const json_t *given)
                        json_array_size(given), FAVOURITES_MAX);
 
     for (size_t i = 0; good && i < json_array_size(given); i++) {
-        good = add_favourite(call, kept, i, json_array_get(given, i));
+        good =
+            add_favourite(call, kept, i, json_array_get(given, i)) && check_last_is_new(call, kept);
     }
     if (!good) {
         json_decref(kept);
