@@ -71,7 +71,7 @@ def test_an_edit_names_what_it_will_break(lab):
         admin.wait_text(WARNING, "<b>Late (completely)")
         true("news" in venue.control.devices(), "the source stays until the new list is confirmed")
         admin.does(".form-dialog .danger", answer="Removed News")
-        admin.wait_notice("Schedule Morning: preset Open cannot run completely (source news was removed)")
+        admin.wait_notice("Schedule Morning: preset Open cannot run completely (one of its sources was removed)")
         admin.tab("salvos")
         admin.wait_text(".listing", "News (removed)")
 

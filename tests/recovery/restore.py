@@ -52,7 +52,7 @@ def test_a_new_box_continues_the_site_in_another_subnet(lab):
     check = owner.restore(spare, backup, check=True)
     equal(
         (sorted(check["found"]), check["missing"], "token" in check),
-        (["Bar", patio.id], ["Office"], False),
+        ([patio.host.address, "Bar"], ["Office"], False),
         "the check",
     )
     true(abs(check["backup_ms"] / 1000 - time.time()) < 3600, f"the backup's date: {check}")
@@ -364,4 +364,4 @@ def test_mdns_finds_a_box_whose_nodes_are_silent(lab):
     wait_for(
         "the announcement", lambda: bar.id in spare.host.run(["avahi-browse", "--terminate", "_yoke-adopted._tcp"])
     )
-    equal(owner.restore(spare, backup, check=True)["found"], [bar.id], "the boxes")
+    equal(owner.restore(spare, backup, check=True)["found"], [bar.host.address], "the boxes")

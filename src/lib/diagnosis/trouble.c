@@ -208,7 +208,7 @@ static void describe_silence(const struct writer *writer, const struct yk_peer *
               is_wider ? yk_fault_info(fault)->detail : "");
 }
 
-/* Like yk_label, but without a generated ID if the source has a name. */
+/* Like yk_label, but without a generated ID if the node has a name. */
 static const char *source_label(char out[YK_LABEL_MAX], const struct yk_peers *peers,
                                 const struct yk_id *id)
 {
@@ -438,7 +438,8 @@ static void describe_awaited_disk(const struct writer *writer, const struct yk_p
     char label[YK_LABEL_MAX];
 
     PUT(writer, "the disk is still at %s",
-        holder != NULL ? yk_label(label, &writer->site->peers, &holder->entry.id) : "another port");
+        holder != NULL ? yk_name_of(label, &writer->site->peers, &holder->entry.id, "another port")
+                       : "another port");
     if (holder == NULL || !quote(writer, holder, yk_peer_text(holder).err)) {
         advise(writer, yk_verdict_remedy(writer->verdict).text);
     }
@@ -466,14 +467,14 @@ bool yk_trouble_describe(struct yk_trouble *trouble, const struct yk_site *site,
     }
     if (holder != NULL && verdict->fault == YK_FAULT_USB_IN_USE) {
         PUT(&writer, "the USB source is in use at %s",
-            yk_label(label, &site->peers, &holder->entry.id));
+            source_label(label, &site->peers, &holder->entry.id));
         advise(&writer, yk_verdict_remedy(verdict).text);
         return true;
     }
     describe(&writer, peer);
     if (holder != NULL) {
         ADD(&writer, "%s%s is also paired with this source and may hold it",
-            yk_label(label, &site->peers, &holder->entry.id),
+            source_label(label, &site->peers, &holder->entry.id),
             holder->presence == YK_PRESENCE_LIVE ? "" : ", which is offline,");
     }
     return true;

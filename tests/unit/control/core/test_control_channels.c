@@ -281,6 +281,8 @@ START_TEST(favourites_outlast_a_restart_and_go_to_a_replacement)
 
     schedule_match();
     CALL("tom PUT /sources/sat {'favourites':[]}", "403 forbidden");
+    CALL("anna PUT /sources/sat {'favourites':[{'channel':'5.1'},{'channel':'5-1'}]}",
+         "400 syntax");
     CALL("anna PUT /sources/sat {'favourites':[],'name':'x'}", "403 forbidden");
     CALL("anna PUT /sources/sat {'favourites':[{'channel':'206','name':'ESPN'},{'channel':'5-1'}]}",
          "ok");
@@ -412,7 +414,7 @@ START_TEST(a_schedule_has_a_problem_only_if_its_tuner_is_gone)
     IS_JSON(SCHEDULE("game", "problem"), "null"); /* the patio may have moved on by then */
     trace_switch_off("news");
     CALL("root PUT /sources/news {'number':null}", "ok");
-    MENTIONS(json_string_value(SCHEDULE("game", "problem")), "source news was removed");
+    MENTIONS(json_string_value(SCHEDULE("game", "problem")), "one of its sources was removed");
 }
 END_TEST
 

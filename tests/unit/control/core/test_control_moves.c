@@ -236,14 +236,14 @@ START_TEST(a_kept_disk_is_named_at_both_ports)
     trace_switch_off("news"); /* the disk matters more */
     ck_assert_ptr_nonnull(strstr(view_of("root", "seat", "why"), "at /mnt is in use"));
     ck_assert_str_eq(view_of("root", "tv-10", "why"),
-                     "the disk is still at seat \"Seat\": disk 2-4 at /mnt is in use; close its "
+                     "the disk is still at Seat: disk 2-4 at /mnt is in use; close its "
                      "files, or unmount it");
     ck_assert_ptr_nonnull(strstr(view_of("anna", "tv-10", "why"), "still at another port"));
     ck_assert_ptr_null(strstr(view_of("anna", "tv-10", "why"), "/mnt"));
     bar_node("keys")->driver = YK_REPORT_ERROR; /* it lacks another device */
     bar_node("keys")->fault = YK_FAULT_USB_FAILED;
     bar_pass(5 * YK_SECOND);
-    ck_assert_ptr_nonnull(strstr(view_of("root", "tv-10", "why"), "the disk is still at seat"));
+    ck_assert_ptr_nonnull(strstr(view_of("root", "tv-10", "why"), "the disk is still at Seat"));
     bar_node("keys")->driver = 0;
     bar_node("keys")->fault = YK_FAULT_NONE;
     bar_node("seat")->traits.keeps = yk_id_from("other");

@@ -29,14 +29,14 @@ static const char *word_of(const struct yk_switch_line *line)
     return unknown != NULL ? unknown : line->screen.text;
 }
 
-/* Its name may be gone with it, and a generated ID tells nobody anything. */
+/* Its name may be gone with it, and people do not know its ID. */
 static json_t *describe_removed(const struct yk_control *control, const char *role, const char *id)
 {
     const struct yk_device *device = yk_device_find(control, id);
-    const char *name = device != NULL ? yk_device_name(device) : id;
 
-    return yk_is_generated_id(name) ? json_sprintf("one of its %ss was removed", role)
-                                    : json_sprintf("%s %s was removed", role, name);
+    return device == NULL || yk_is_generated_id(yk_device_name(device))
+               ? json_sprintf("one of its %ss was removed", role)
+               : json_sprintf("%s %s was removed", role, yk_device_name(device));
 }
 
 /* Returns a new string, or NULL. */
