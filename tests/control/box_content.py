@@ -138,6 +138,7 @@ def check_refusals(menu: FileSource) -> None:
         ("a", 2**63 - 1, "too-large"),
     ):
         equal(menu.begin(name, size, status=None).get("reason"), reason, (name, size))
+    true("has 214.8 GB, and the limit is 8 GB" in menu.begin("a", 200 << 30, status=413)["text"], "a large size")
     parts = [menu.begin("a", 4, stamp=str(number))["id"] for number in range(16)]
     true("16 unfinished" in menu.begin("b", 4, status=409)["text"], "the limit of uploads")
     equal(

@@ -71,6 +71,8 @@ START_TEST(a_mistyped_code_is_explained)
     ck_assert(!yk_recovery_code_parse(&code, "7KQ2-M9XD-4TFB", "Code", &why));
     ck_assert_str_eq(why.text,
                      "Code: has 12 letters and digits instead of 24; enter all six groups of four");
+    ck_assert(!yk_recovery_code_parse(&code, " ", "Code", &why));
+    ck_assert_str_eq(why.text, "Code: enter its 24 letters and digits");
     ck_assert(!yk_recovery_code_parse(&code, "7KQ2-M9XD-4TFB-U123-4567-89AB", "Code", &why));
     ck_assert_ptr_nonnull(strstr(why.text, "character 13"));
 }

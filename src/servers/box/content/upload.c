@@ -21,10 +21,29 @@
 #define RESERVE_BYTES (256LL << 20)
 #define SYNC_BYTES (32LL << 20) /* a power cut loses at most this much of an upload */
 #define MB 1000000
+#define GB (1000 * MB)
 
 static pthread_mutex_t reserving = PTHREAD_MUTEX_INITIALIZER;
 static pthread_mutex_t probing = PTHREAD_MUTEX_INITIALIZER; /* a decoder needs much memory */
 static json_int_t this_run; /* random; 0 trusts nothing that is not synced */
+
+enum rounding { DOWN, UP };
+
+struct size_text {
+    char text[32];
+};
+
+/* "640 MB" or "214.8 GB" */
+static struct size_text size_text(json_int_t bytes, enum rounding rounding)
+{
+    json_int_t step = bytes < GB ? MB : GB / 10;
+    json_int_t steps = bytes / step + (rounding == UP && bytes % step != 0);
+    struct size_text size;
+
+    snprintf(size.text, sizeof size.text, "%.12g %s", (double)steps / (bytes < GB ? 1 : 10),
+             bytes < GB ? "MB" : "GB");
+    return size;
+}
 
 static void draw_run(void)
 {
@@ -98,8 +117,8 @@ static bool check_limits(struct yk_content_store *store, const char *name, json_
     }
     if (bytes > YK_UPLOAD_BYTES_MAX) {
         return yk_box_fail(store->reply, YK_BOX_TOO_LARGE, "bytes",
-                           "the file has %lld MB, and the limit is %lld MB; shorten or compress it",
-                           (bytes - 1) / MB + 1, YK_UPLOAD_BYTES_MAX / MB);
+                           "the file has %s, and the limit is %s; shorten or compress it",
+                           size_text(bytes, UP).text, size_text(YK_UPLOAD_BYTES_MAX, DOWN).text);
     }
     if (store->uploads.count >= UPLOADS_MAX) {
         return yk_box_fail(store->reply, YK_BOX_FULL, NULL,
@@ -116,9 +135,9 @@ static bool reserve(const struct yk_content_store *store, const struct yk_conten
 
     if (upload->bytes > space) {
         return yk_box_fail(store->reply, YK_BOX_FULL, NULL,
-                           "the file needs %lld MB, but the box has only %lld MB free; remove some "
+                           "the file needs %s, but the box has only %s free; remove some "
                            "files or unfinished uploads",
-                           howmany(upload->bytes, MB), space / MB);
+                           size_text(upload->bytes, UP).text, size_text(space, DOWN).text);
     }
 
     int fd = open(YK_CONTENT_PATH(store, upload, PARTIAL), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC,

@@ -43,6 +43,9 @@ bool yk_box_code_read(char *out, size_t wanted, const char *text, const char *pl
                          "letters A to Z, except U",
                          place, length + 1);
     }
+    if (length == 0) {
+        return yk_refuse(why, YK_EXIT_USAGE, "%s: enter its %zu letters and digits", place, wanted);
+    }
     if (length != wanted) {
         return yk_refuse(why, YK_EXIT_USAGE,
                          "%s: has %zu letters and digits instead of %zu; enter all %s groups of "

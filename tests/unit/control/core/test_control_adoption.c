@@ -205,7 +205,7 @@ START_TEST(each_failed_search_has_its_reason)
                    "check the code");
     discover(1, NULL);
     expect_refused("root POST /boxes {'code':'7KQ2-M9XD-4TFC','name':'Lobby'}", "wrong-code",
-                   "your box may be off");
+                   "already adopted (see Devices), or is off");
     discover(2, NULL);
     peers[0].outcomes[YK_BOX_HELLO] = YK_BOX_UNPROVEN;
     expect_refused(AS_LOBBY, "unproven", "10.0.1.0 was sent nothing");

@@ -7,8 +7,9 @@
 #define LISTED_MAX 8 /* addresses in a message */
 
 /* The box that has refused the code may be another one. */
-#define WRONG_CODE_REMEDY \
-    "check the code on the box's TV. If it is right, your box may be off or not connected"
+#define WRONG_CODE_REMEDY                                                                        \
+    "check the code on the box's TV. If it is right, the box is already adopted (see Devices), " \
+    "or is off or not connected"
 
 _Static_assert(YK_BOX_PORT == 9757, "a remedy states the port");
 
