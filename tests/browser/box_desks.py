@@ -87,7 +87,7 @@ def add_a_usb_port(venue, admin):
     equal(admin.run("return document.querySelector(arguments[0])?.value", field("room")), "Bar", "the port's room")
     write(admin, field("name"), "Printer port")
     keep(admin, "usb-port-form")
-    admin.does(SUBMIT, answer="Moved Printer port to Bar")
+    admin.does(SUBMIT, answer="Added Printer port to Bar")
     equal(
         [one["room"] for one in venue.control.devices().values() if one["name"] == "Printer port"], ["Bar"], "its room"
     )

@@ -161,7 +161,9 @@ def drop_a_folder_and_lose_a_piece(menu: Menu, admin: Person) -> None:
 def replace_an_image_with_a_pdf(menu: Menu, admin: Person) -> None:
     choose_files(admin, menu.file("lunch.png", b"%PDF-1.7 %%EOF"))
     admin.press("Replace")
+    admin.wait_answer("Replaced lunch.png in Menu")
     admin.wait_text(".file", "lunch.png PDF \u00b7 3 pages")
+    admin.wait_text(".file-stepper small", "per page")
     take_shot(admin, "content-pdf")
 
 

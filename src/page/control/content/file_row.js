@@ -59,7 +59,7 @@ const fileRow = (() => {
     input.setAttribute("aria-label", "Seconds for " + name);
     return nest(
       make("div", "file-seconds file-stepper"),
-      make("small", "", file.pages > 1 ? "s per page" : "seconds"),
+      make("small", file.pages > 1 ? "per-page" : "", file.pages > 1 ? "s per page" : "seconds"),
       repeating(iconButton("minus", "Less time for " + name, () => step(-1), "icon")),
       input,
       repeating(iconButton("plus", "More time for " + name, () => step(1), "icon")),

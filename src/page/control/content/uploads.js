@@ -176,7 +176,7 @@ const contentUploads = (() => {
           // keep a switch's Undo
           say(
             isActive(upload) ? "Uploaded" : "Too late to cancel",
-            `Added ${name} to ${sourceName(upload.sourceId)}.`,
+            `${upload.replaces?.length ? `Replaced ${name} in` : `Added ${name} to`} ${sourceName(upload.sourceId)}.`,
             isActive(upload) ? "good" : "waiting",
           );
         }

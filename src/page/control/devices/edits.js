@@ -36,7 +36,8 @@ function renumberDevice(device, text) {
  * @param {string | null} room
  */
 function moveScreen({ id, name }, room) {
-  return saveEdit(`Moved ${nameText(name)} ${room ? "to " + nameText(room) : "out of its room"}.`, () => {
+  const verb = room && !model.screens.get(id)?.room ? "Added" : "Moved";
+  return saveEdit(`${verb} ${nameText(name)} ${room ? "to " + nameText(room) : "out of its room"}.`, () => {
     const changed = room ?? model.screens.get(id)?.room;
     const change = (/** @type {{screens: string[]}} */ { screens }) => ({ screens: screens.filter((other) => other !== id).concat(room ? id : []) });
     return changed ? changeRecord(pathOf("rooms", changed), change) : {};
