@@ -48,6 +48,10 @@ def switch_a_locked_wall(venue, anna):
     taps(anna, WALL_TILE, "[data-source=news]", answer="Not switched Bar Wall 3: locked by Marc")
     anna.tap(WALL_TILE)
     anna.wait("the selection instead of the toast", lambda: anna.text(".toast") is None)
+    taps(anna, "[data-source=news]", answer="Not switched Bar Wall 3: locked by Marc")
+    venue.control.call("DELETE", f"/locks/{WALL[2]}?reason=over")
+    anna.wait("that the refusal ends with the lock", lambda: anna.text(".toast") is None)
+    venue.call_as("Marc", "PUT", "/locks", {"screens": [WALL[2]]})
 
 
 def delay_one_room(venue, anna):

@@ -84,5 +84,7 @@ def test_no_message_dialog_or_tile_shows_a_generated_id(lab: Lab) -> None:
         expect(admin, TILE, "Payroll")
         venue.put("rooms", "Office", sources=[PAYROLL])
         expect(admin, TILE, "A source of another room")
+        title = admin.run("return document.querySelector(arguments[0]).title", TILE)
+        true(" a source of another room." in title, f"within a sentence: {title}")
         true("Payroll" not in admin.text("body"), "the name is hidden")
         keep(admin, "hidden-source")

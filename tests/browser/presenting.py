@@ -177,10 +177,14 @@ def test_every_ending_switches_back(lab: Lab) -> None:
     with office.page(size=DESKTOP) as anna:
         present(anna, "room:Board")
         office.control.switch(["board-right"], "sport")
-        anna.tab("log")
-        anna.wait_text("#tab-log", "Presentation by Anna")
+        office.control.call("PUT", "/locks", {"screens": ["board-left"]})  # it waits, as for a laptop that is silent
         office.control.call("DELETE", "/sources/laptop/presentation")
         anna.wait_text("#presenting", "Presentation ended The presentation was stopped")
+        anna.wait_text("[data-screen=board-left]", "Will switch back No presenter")
+        look(anna, "waiting")
+        anna.tab("log")
+        anna.wait_text("#tab-log", "Presentation by Anna")
+        office.control.call("DELETE", "/locks/board-left")
         office.wait_board(None, "news", "sport")
         anna.wait_text("#tab-log", "Presentation by Anna after its end Switch Board Left News Done")
         true("presentation by Anna: switch" in office.control.yoke("log").out, "the entry in yoke log")

@@ -2,6 +2,7 @@
 
 import case
 from case import equal
+from content import take_shot
 from sites import numbered, salvo
 from venue import SIZES, Venue
 
@@ -95,7 +96,7 @@ def test_the_second_press_switches_and_nothing_moves(lab):
         anna.wait_text(satellite(2), "Offline Set on 12 screens")
         anna.wait_text(f"{tv(7)}[data-tone=red]", "No picture Source offline")
         hints(anna, "1 problem", "Affected: All screens", hint="All screens Select a source.")
-        hints(anna, "Clear", tv(7), hint="Satellite 2 has been offline since HH:MM.")
+        hints(anna, "Clear", tv(7), hint="Bar TV 7 Satellite 2 has been offline since HH:MM.")
         anna.hold_timers(4000)
         anna.press("Close")
         anna.press("Confirm", nth=2)
@@ -205,11 +206,14 @@ def test_two_people_share_the_screens(lab):
         anna.settle()
         equal(anna.text("#bars").count("lock bypassed"), 1, "banners after two switches")
         anna.does("Revert", answer="Satellite 1 on 1 screen Terrace TV 1: Satellite 1")
-        anna.does(tv(1, "terrace"), "Lock", "Unlock", answer="Unlocked Terrace TV 1")
+        hints(anna, tv(1, "terrace"), "Unlock", hint="Terrace TV 1")
+        anna.wait_text("dialog", "Unlock 1 screen Terrace TV 1: locked by Anna until HH:MM. Unlock, or select a new duration.")
+        take_shot(anna, "own-lock")
+        anna.does("Unlock", answer="Unlocked Terrace TV 1")
         venue.control.call("DELETE", "/locks/terrace-tv-2?reason=closing")
         anna.wait_notice("Terrace TV 2: root removed Anna's lock: closing")
         venue.put("accounts", "Anna", role="admin")
-        hints(anna, tv(1), tv(2), "Lock", hint="Bar TV 1-2")
+        hints(anna, tv(1), tv(2), "Unlock", hint="Bar TV 1-2")
         anna.wait_text("dialog", "Unlock 2 screens")
         anna.keys("he has left")
         anna.does("Unlock", answer="Unlocked Bar TV 1-2")

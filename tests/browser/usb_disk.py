@@ -1,5 +1,6 @@
 """A disk that stays at a USB port is shown at both ports."""
 
+from content import take_shot
 from device_panel import open_device
 from venue import Venue
 
@@ -19,6 +20,8 @@ def test_both_ports_show_a_disk_that_stays(lab):
     with venue.page("admin", "admin") as admin:
         for port in ("old", "new"):
             admin.wait_text(f'[data-screen="{port}"]', "Disk in use")
+        admin.switch("stick", "new", answer="Disk in use Close its files, or eject it where it is now.")
+        take_shot(admin, "disk-in-use")
         for port in ("old", "new"):
             open_device(admin, port)
             admin.wait_text(".device-panel", IN_USE)

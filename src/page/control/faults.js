@@ -110,7 +110,7 @@ function faultText(screen) {
     case "source-failed":
       return `${screen.diagnosis?.offline ? offlineText(screen.shows) : sourceName(screen.shows) + " has failed."} ${sourceAdvice}`;
     case "no-stream":
-      return `${label}${sinceText(screen)}. The stream from ${sourceName(screen.shows)} is not reaching ${node === screen.id ? "this" : "any"} screen. ${sentence(remedy)}`;
+      return `${label}${sinceText(screen)}. The stream from ${sourceInSentence(screen.shows)} is not reaching ${node === screen.id ? "this" : "any"} screen. ${sentence(remedy)}`;
     default:
       return node === screen.id
         ? deviceFaultText(screen)

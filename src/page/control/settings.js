@@ -7,7 +7,7 @@
  * @typedef {{id: string, name: string, kind: string, look: string, shows: string | null, can: string[], decodes: string[] | null,
  *   settings: Settings, asked_settings: Settings, display: string | null, off: string | null, showing: string | null, playing: string | null, tile: Tile | null,
  *   room: string | null, note: string | null, before: string | null, follows: string | null, removed?: boolean, discovering?: boolean, faults: string[],
- *   verdict: FaultyDevice["verdict"] | null, lock: {by: string, until: number, takeover?: boolean} | null, desk?: Desk, desk_part?: boolean, no_tv?: boolean,
+ *   verdict: FaultyDevice["verdict"] | null, lock: {by: string, until: number, takeover?: boolean} | null, desk?: Desk, desk_part?: boolean, no_tv?: boolean, goes_back?: boolean,
  *   warnings: {code: string, label: string, detail: string, remedy: string}[], caution?: Caution, diagnosis?: {offline?: string},
  *   system?: string, tv?: {port: string, name: string | null, mode: string | null, modes: string[]}}} ScreenView
  * @typedef {{screen: string, source?: string | null, tile?: Tile, previous?: boolean, set?: Settings}} Line

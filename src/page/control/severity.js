@@ -34,6 +34,12 @@ function pauseOf({ warnings, laptop } = {}) {
 const blackPauseOf = (screen) => (isOnFallback(screen) ? undefined : pauseOf(model.sources.get(screen.shows)));
 
 /**
+ * Its presentation has broken off, and the server still waits for the laptop.
+ * @param {ScreenView} screen
+ */
+const awaitsSwitchBack = (screen) => Boolean(screen.goes_back && pauseOf(model.sources.get(screen.shows)));
+
+/**
  * An appliance goes on playing or sending while the host that controls it is offline.
  * @param {ScreenView | SiteSource} device
  */

@@ -99,14 +99,16 @@ function screenState(screen) {
   const detail = degradedText(screen);
   const pause = blackPauseOf(screen);
   if (!asked && !detail && pause) {
-    return { ...HEALTHY, label: pause.label, detail: sourceName(screen.shows), icon: pause.icon };
+    return awaitsSwitchBack(screen)
+      ? { ...HEALTHY, label: "Will switch back", detail: pause.label, icon: pause.icon }
+      : { ...HEALTHY, label: pause.label, detail: sourceName(screen.shows), icon: pause.icon };
   }
   const label = asked
     ? askedText(screen, asked)
     : screen.shows === null
       ? "No source"
       : (screen.kind === "usb" ? "Using " : isUncontrolled(screen) ? "Last showed " : "Showing ") +
-        sourceName(screen.shows);
+        sourceInSentence(screen.shows);
   return { severity: detail ? "amber" : null, label, detail, icon: detail ? "warning" : null, picture: screen.shows };
 }
 

@@ -1,7 +1,8 @@
 // switch_result.js - shows the result of the last switch in the toast, and keeps it current.
 
 /**
- * @typedef {Line & {outcome: string, verdict?: {node: string} | null, offline?: string, off?: boolean, caution?: Caution}} ResultLine
+ * @typedef {Line & {outcome: string, verdict?: {node: string} | null, offline?: string, off?: boolean, caution?: Caution,
+ *   holder?: string, blocked_by?: string}} ResultLine
  * @typedef {{request: number, lines: ResultLine[], title?: string, isUndo?: boolean, mayUndo?: boolean}} SwitchResult
  */
 
@@ -9,7 +10,7 @@ const FAULT_END_MS = 2000;
 
 /**
  * Of the blamed devices, `faulty` has those that the page has seen with a fault, and `ending` those that wait for a timer.
- * @type {SwitchResult & {said?: Answer, faulty?: Set<string>, ending?: Set<string>}}
+ * @type {SwitchResult & {said?: Answer, faulty?: Set<string>, ending?: Set<string>, sawLock?: boolean}}
  */
 let lastSwitch = { request: 0, lines: [] };
 
@@ -29,6 +30,7 @@ function reportOutcome(result) {
 function followSwitch(result) {
   lastSwitch = { ...result, said: reportOutcome(result), faulty: new Set(), ending: new Set() };
   followFaults();
+  followLocks();
 }
 
 /**
@@ -77,11 +79,31 @@ function endFaults(result, nodes) {
   }
 }
 
+// A message that is only about locks ends with them. As with faults, the page must have seen one.
+function followLocks() {
+  const locked = lastSwitch.lines.filter((line) => line.outcome === "locked");
+  const hasOther = lastSwitch.lines.some(
+    (line) => !locked.includes(line) && !line.blocked_by && (line.verdict || refusalText(line)),
+  );
+  if (locked.some((line) => model.screens.get(line.holder ?? line.screen)?.lock)) {
+    lastSwitch.sawLock = true;
+  } else if (lastSwitch.sawLock && !hasOther) {
+    unsay();
+  }
+}
+
 onChange((/** @type {string} */ what, /** @type {SwitchResult} */ row) => {
   if (what === "switch" && row.request === lastSwitch.request && frame.said === lastSwitch.said) {
     lastSwitch.lines = correctedLines(lastSwitch.lines, row);
     lastSwitch.said = reportOutcome(lastSwitch);
+  } else if (what === "screen" && frame.said === lastSwitch.said && lastSwitch.lines.some(awaitsDisk)) {
+    lastSwitch.said = reportOutcome(lastSwitch); // the port's verdict can arrive after the answer
   }
 });
 
-onChange(() => frame.said?.severity === "bad" && frame.said === lastSwitch.said && followFaults());
+onChange(() => {
+  if (frame.said?.severity === "bad" && frame.said === lastSwitch.said) {
+    followFaults();
+    followLocks();
+  }
+});

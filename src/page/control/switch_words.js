@@ -33,6 +33,8 @@ const darkLines = (lines) => lines.filter((line) => isApplied(line) && line.verd
 // The lines that gave a source to a TV that stays off.
 const unseenLines = (lines) => lines.filter((line) => isApplied(line) && line.off);
 
+const awaitsDisk = (line) => line.outcome === "error" && model.screens.get(line.screen)?.verdict?.code === "usb-disk-busy";
+
 const cautionedLines = (lines) => lines.filter((line) => isApplied(line) && line.caution);
 
 // A line for each fault: "No signal: Sky 1, Sky 2"
@@ -151,6 +153,10 @@ function outcomeOf({ lines, title, isUndo }) {
   // A missing picture matters more than a setting that was not applied.
   if (dark.length > 0 && failed.every(isSettingResult)) {
     return darkOutcome(dark, done);
+  }
+  // The server's sentence has the remedy last, where the toast would cut it off.
+  if (failed.length > 0 && failed.every(awaitsDisk)) {
+    return { bold: "Disk in use", text: `Close its files, or eject it where it is now. It then moves to ${screensText(failed.map((line) => line.screen))} by itself.`, severity: "bad" };
   }
   if (failed.length + faulty.length > 0) {
     const ids = faulty.map((line) => line.screen);

@@ -225,7 +225,7 @@ function wallCellText(wall, cell) {
     return `${shortName(screen)}: ${hasProblem(screen) ? (screen.verdict?.label ?? "No picture") : "Off"}`;
   }
   const { source } = screen.asked ?? { source: screen.shows };
-  return `${shortName(screen)} ${source === null ? "has no source" : source === wall.shows ? "has left the wall" : "shows " + sourceName(source)}`;
+  return `${shortName(screen)} ${source === null ? "has no source" : source === wall.shows ? "has left the wall" : "shows " + sourceInSentence(source)}`;
 }
 
 /** @type {(wall: VideoWall) => string} such as "Wall 2 shows Tennis", or "" */

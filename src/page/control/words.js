@@ -75,6 +75,7 @@ function deviceName({ id, name }, role = "device") {
 
 const screenName = (id) => deviceName({ id }, "screen");
 const sourceName = (id) => id === null ? "No source" : deviceName({ id }, "source");
+const sourceInSentence = (id) => sourceName(id).replace(HIDDEN_SOURCE, HIDDEN_SOURCE.toLowerCase());
 
 // A log entry can name a source that this account does not see.
 const lineSourceName = (line) => line.source_hidden ? HIDDEN_SOURCE : sourceName(line.source);
@@ -134,18 +135,21 @@ function screensText(ids) {
 
 const sinceText = (device) => device?.since ? " since " + timeText(device.since) : "";
 const lockText = (lock) => lock.takeover ? "the takeover " + nameText(lock.by) : `${nameText(lock.by)} until ${timeText(lock.until)}`;
-const askedText = (screen, asked) => (screen.look === "unreached" ? "Will show " : "Switching to ") + sourceName(asked.source);
+const askedText = (screen, asked) => (screen.look === "unreached" ? "Will show " : "Switching to ") + sourceInSentence(asked.source);
 
 // All that is to be said of a screen, as one text.
 function sentencesOf(screen) {
   const asked = askedOf(screen);
   const { lock, shows } = screen;
+  const fault = faultText(screen);
+  const isSourceNamed = [sourceName, sourceInSentence].some((name) => ` ${fault}`.includes(` ${name(shows)} `));
   return [
     asked && askedText(screen, asked) + ".",
     cautionText(screen),
-    !awaitsPicture(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : screen.playing === shows ? "Showing" : "Source:"} ${sourceName(shows)}.`),
+    !awaitsPicture(screen) && !isSourceNamed && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : screen.playing === shows ? "Showing" : "Source:"} ${sourceInSentence(shows)}.`),
+    awaitsSwitchBack(screen) && "Nobody is presenting, so it will switch back.",
     wallSentence(screen),
-    faultText(screen),
+    fault,
     screen.desk && deskWords(screen).text + ".",
     screen.desk?.verdict && sentence(screen.desk.verdict.remedy),
     ...settingSentences(screen),
@@ -252,7 +256,7 @@ function refusalText(line) {
       return given; // the version counter is exhausted
     }
     // With a reason, the screen has not announced its new source.
-    return REJECTION_TEXTS.get("superseded") + (screen && !line.reason ? " to " + sourceName((screen.asked ?? { source: screen.shows }).source) : "");
+    return REJECTION_TEXTS.get("superseded") + (screen && !line.reason ? " to " + sourceInSentence((screen.asked ?? { source: screen.shows }).source) : "");
   case "unknown": case "unknown-producer":
     if (screen || (line.source && !model.sources.has(line.source))) {
       return REJECTION_TEXTS.get("unknown-producer");

@@ -179,6 +179,7 @@ function renderOperatorActions() {
   const actions = targetWallActions();
   setUsable(lock, mayOperate() && lockableScreens().length + releasableScreens().length > 0);
   lock.classList.toggle("is-on", releasableScreens().length > 0);
+  setText(lock.lastChild, isOnlyHeld() ? "Unlock" : "Lock");
   setText(wall.lastChild, actions[0]?.label ?? "Make wall");
   setUsable(wall, actions.length > 0);
   setHidden(wall, actions.length === 0 && (lock.hidden || !offersVideoWall()));
@@ -221,7 +222,7 @@ function renderActionBar(screens) {
   setAttribute(
     previous,
     "title",
-    befores.length === 1 && befores[0] !== null ? "Back to " + sourceName(befores[0]) : null,
+    befores.length === 1 && befores[0] !== null ? "Back to " + sourceInSentence(befores[0]) : null,
   );
   setText(clear.lastChild, isSourceFirst() ? "Done" : "Clear");
   setUsable(clear, hasSelection());

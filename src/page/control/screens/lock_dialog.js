@@ -7,6 +7,7 @@ const LOCK_MINUTES = [30, 60, 120, 240, 480, 1440];
 const lockableScreens = () => targetScreens().filter((screen) => !lockedOut(screen));
 const releasableScreens = () =>
   targetScreens().filter((screen) => screen.lock && !screen.lock.takeover && (isAdmin() || !lockedOut(screen)));
+const isOnlyHeld = () => releasableScreens().length > 0 && lockableScreens().every((screen) => screen.lock);
 
 /**
  * @param {string[]} screens
@@ -100,12 +101,15 @@ async function openLockDialog() {
     ),
   );
   const parts = [
+    ...[...groupBy(held, (/** @type {ScreenView} */ screen) => lockText(screen.lock))].map(([text, own]) =>
+      make("p", "", `${screensText(idsOf(own))}: locked by ${text}.`),
+    ),
     ...(free.length > 0
       ? [
           make(
             "p",
             "quiet",
-            `Select a duration. Only you will be able to switch ${free.length === 1 ? "it" : "them"}.`,
+            `${isOnlyHeld() ? "Unlock, or select a new" : "Select a"} duration. Only you will be able to switch ${free.length === 1 ? "it" : "them"}.`,
           ),
           times,
           runs ? "" : make("p", "form-warning", "The server could not say which scheduled runs this delays."),
@@ -121,7 +125,7 @@ async function openLockDialog() {
     held.some(lockedOut) ? labelled("Reason for unlocking (shown to the lock's owner)", reason) : "",
   ];
   openDialog(
-    free.length > 0 ? "Lock " + screenCountText(free) : "Unlock " + screenCountText(idsOf(held)),
+    free.length > 0 && !isOnlyHeld() ? "Lock " + screenCountText(free) : "Unlock " + screenCountText(idsOf(held)),
     parts,
     held.length > 0 ? "Unlock" : undefined,
     () => unlockScreens(idsOf(held), reason.value.trim()),
