@@ -84,6 +84,12 @@ function offlineText(sourceId) {
 /** @param {FaultyDevice} device */
 const deviceFaultText = (device) => `${device.verdict.label}${sinceText(device)}. ${adviceText(device)}`;
 
+/** @param {FaultyDevice} screen whether faultText says which source it has */
+function faultNamesSource(screen) {
+  const { code, cause, uncontrolled } = (faultOf(screen) && screen.verdict) || {};
+  return !cause && (code === "source-offline" ? !uncontrolled : ["source-failed", "no-stream"].includes(code));
+}
+
 /** @param {FaultyDevice & {shows?: string | null, asked?: {at: number} | null}} screen */
 function faultText(screen) {
   if (!faultOf(screen)) {

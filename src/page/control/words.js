@@ -141,15 +141,13 @@ const askedText = (screen, asked) => (screen.look === "unreached" ? "Will show "
 function sentencesOf(screen) {
   const asked = askedOf(screen);
   const { lock, shows } = screen;
-  const fault = faultText(screen);
-  const isSourceNamed = [sourceName, sourceInSentence].some((name) => ` ${fault}`.includes(` ${name(shows)} `));
   return [
     asked && askedText(screen, asked) + ".",
     cautionText(screen),
-    !awaitsPicture(screen) && !isSourceNamed && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : screen.playing === shows ? "Showing" : "Source:"} ${sourceInSentence(shows)}.`),
+    !awaitsPicture(screen) && !faultNamesSource(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : screen.playing === shows ? "Showing" : "Source:"} ${sourceInSentence(shows)}.`),
     awaitsSwitchBack(screen) && "Nobody is presenting, so it will switch back.",
     wallSentence(screen),
-    fault,
+    faultText(screen),
     screen.desk && deskWords(screen).text + ".",
     screen.desk?.verdict && sentence(screen.desk.verdict.remedy),
     ...settingSentences(screen),
