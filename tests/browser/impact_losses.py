@@ -122,6 +122,8 @@ def test_a_slow_server_is_waited_for_and_conflicts_stay_marked(lab: Lab) -> None
         admin.wait("the week's request", lambda: admin.run("return 'week' in limits"))
         limits = admin.run("release(); return limits")
         true(len(limits) == 3 and min(limits.values()) > 30000, f"the page gives up before the server: {limits}")
+        limit = admin.run("lockScreens(['bar-tv-1'], 30); release(); return limits.locks")
+        true(limit > 30000, f"the page gives up on a lock that waits for a check: {limit}")
 
         row = ".schedule-row:has([aria-label='Open enabled'])"
         admin.wait_text(row, "Conflicts with another schedule")

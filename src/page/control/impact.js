@@ -103,7 +103,7 @@ async function apiCheck(method, path, body) {
   const timer = setTimeout(() => {
     sign = say("Checking what this affects", "", "busy");
   }, CHECK_SIGN_MS);
-  const answer = await api(method, path, body, LONG_CALL_LIMIT_MS);
+  const answer = await api(method, path, body);
   clearTimeout(timer);
   if (frame.said === sign) {
     unsay();

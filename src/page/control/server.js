@@ -1,7 +1,7 @@
 // server.js - calls of the API, and the stream that keeps the model current (docs/reference/control-api.md).
 
 const CALL_LIMIT_MS = 15000; // a switch waits 5 s for a screen, and as long for its follower
-const LONG_CALL_LIMIT_MS = 30000 + CALL_LIMIT_MS; // on a large site, the server computes a check or a week for up to 30 s
+const LONG_CALL_LIMIT_MS = 30000 + CALL_LIMIT_MS; // on a large site, a check or a week takes up to 30 s, and edits wait for it
 const SILENCE_LIMIT_MS = 7000; // the server sends a heartbeat every 2 s
 const RECONNECT_MS = [250, 1000, 2000, 3000];
 
@@ -21,7 +21,7 @@ const noAnswer = () => ({ error: "no-answer", text: "the server is not respondin
 
 // Resolves to the answer, which has `error` and `text` when the call has failed. It never rejects.
 // A body is sent as JSON, unless it is an ArrayBuffer.
-async function api(method, path, body, limitMs = CALL_LIMIT_MS, { keepalive = false } = {}) {
+async function api(method, path, body, limitMs = LONG_CALL_LIMIT_MS, { keepalive = false } = {}) {
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), limitMs);
   try {
@@ -85,7 +85,7 @@ function handleHeartbeat(message) {
 
 // Also after the stream has failed: only a call tells whether the session has ended.
 async function loadState(events) {
-  const state = await api("GET", "/state");
+  const state = await api("GET", "/state", undefined, CALL_LIMIT_MS);
   const numberOf = (id) => Number(id.split("-")[1]);
   if (events !== server.events) {
     return;

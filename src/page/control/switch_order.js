@@ -24,7 +24,7 @@ async function postInOrder(path, body) {
   switchOrder.arrival = arrival;
   const maySend = (await earlier) && Date.now() - pressedAt < CALL_LIMIT_MS;
   switchOrder.settle = settle;
-  const answer = maySend ? await api("POST", path, body) : noAnswer();
+  const answer = maySend ? await api("POST", path, body, CALL_LIMIT_MS) : noAnswer();
   switchOrder.newestRequest = Math.max(switchOrder.newestRequest, answer.request ?? 0);
   settle(answer.error !== "no-answer");
   if (switchOrder.arrival === arrival) {

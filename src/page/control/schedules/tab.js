@@ -45,7 +45,7 @@ async function refreshWeek() {
   }
   tab.isLoading = true;
   const [week, dates] = await Promise.all([
-    api("GET", query ? "/week?" + query : "/week", undefined, LONG_CALL_LIMIT_MS),
+    api("GET", query ? "/week?" + query : "/week"),
     api("GET", "/exceptions"),
   ]);
   const failure = [week, dates].find(({ error }) => error);
