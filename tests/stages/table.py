@@ -151,7 +151,7 @@ STAGES = [
     dev("check-pure", "src/core/* src/servers/control/core/* tests/check-pure tests/*.allow"),
     dev(
         "layers",
-        "tests/check-words tests/check-layers tests/check-cycles tests/lib/source_tree.py",
+        "tests/check-words tests/check-fields tests/check-layers tests/check-cycles tests/lib/source_tree.py",
         scans="src/*",
         goals="programs",
     ),

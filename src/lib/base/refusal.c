@@ -57,7 +57,7 @@ _Bool yk_mark_plain(struct yk_refusal *why)
     return 0;
 }
 
-void yk_append(char *text, size_t capacity, const char *between, const char *format, ...)
+char *yk_append(char *text, size_t capacity, const char *between, const char *format, ...)
 {
     size_t used = strlen(text);
     va_list arguments;
@@ -69,6 +69,7 @@ void yk_append(char *text, size_t capacity, const char *between, const char *for
     va_start(arguments, format);
     vsnprintf(text + used, capacity - used, format, arguments);
     va_end(arguments);
+    return text;
 }
 
 void *yk_new(size_t size, struct yk_refusal *why)

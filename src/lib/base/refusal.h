@@ -52,9 +52,9 @@ _Bool yk_blame_errno(struct yk_refusal *why, int error);
 _Bool yk_mark_plain(struct yk_refusal *why);
 
 /* Adds to a terminated text in `capacity` bytes, after `between` unless the text is empty. What
- * does not fit is cut. */
-__attribute__((format(printf, 4, 5))) void yk_append(char *text, size_t capacity,
-                                                     const char *between, const char *format, ...);
+ * does not fit is cut. Returns `text`. */
+__attribute__((format(printf, 4, 5))) char *yk_append(char *text, size_t capacity,
+                                                      const char *between, const char *format, ...);
 
 /* Returns zeroed memory, which the caller frees; NULL and `why` when there is none. */
 void *yk_new(size_t size, struct yk_refusal *why);

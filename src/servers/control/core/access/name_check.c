@@ -16,8 +16,8 @@ bool yk_check_name(struct yk_call *call, const char *text, char name[YK_NAME_BYT
     const char *start = yk_name_trim(text, &size);
     json_t *trimmed = json_stringn(start, size);
     bool good = (problem == NULL ||
-                 yk_call_refuse(call, YK_ERROR_SYNTAX,
-                                "name: \"%s\" is invalid: %s; choose another", text, problem)) &&
+                 yk_call_refuse_field(call, YK_ERROR_SYNTAX, "name",
+                                      "\"%s\" is invalid: %s; choose another", text, problem)) &&
                 yk_call_check_text(call, "name", json_string_value(trimmed), YK_NAME_MAX);
 
     if (good) {
@@ -111,7 +111,8 @@ json_t *yk_check_device_name(struct yk_call *call, const struct yk_device *devic
         return NULL;
     }
     if (device->role == YK_ROLE_CONSUMER && yk_pattern_is_all(name)) {
-        yk_call_refuse(call, YK_ERROR_SYNTAX, "name: \"*\" means all screens; choose another");
+        yk_call_refuse_field(call, YK_ERROR_SYNTAX, "name",
+                             "\"*\" means all screens; choose another");
         return NULL;
     }
     return yk_text_is(name, yk_device_name(device)) ||

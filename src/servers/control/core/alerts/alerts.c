@@ -295,10 +295,10 @@ void yk_post_alert_test(struct yk_call *call)
     enum yk_channel only = yk_channel_find(name);
 
     if (name != NULL && (only == YK_CHANNELS || !call->control->has_channel[only])) {
-        yk_call_refuse(call, YK_ERROR_UNKNOWN,
-                       "channel: \"%s\" is not set up; use \"webhook\", \"mail\" or "
-                       "\"heartbeat\" after adding it",
-                       name);
+        yk_call_refuse_field(call, YK_ERROR_UNKNOWN, "channel",
+                             "\"%s\" is not set up; use \"webhook\", \"mail\" or "
+                             "\"heartbeat\" after adding it",
+                             name);
     } else if (name == NULL && !is_on(call->control)) {
         yk_call_answer(call, "alert-test",
                        json_pack("{s:b, s:s}", "delivered", false, "text", NOT_CONFIGURED));

@@ -15,8 +15,8 @@ static bool read_code(struct yk_adoption_order *order, struct yk_call *call)
     struct yk_refusal why;
 
     if (text == NULL) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX,
-                              "code: missing or not a string; enter the code on the box's TV");
+        return yk_call_refuse_field(call, YK_ERROR_SYNTAX, "code",
+                                    "missing or not a string; enter the code on the box's TV");
     }
     if (!yk_box_code_parse(&order->code, text, "code", &why)) {
         return yk_call_refuse(call, YK_ERROR_SYNTAX, "%s", why.text);
@@ -35,10 +35,10 @@ static bool read_address(struct yk_adoption_order *order, struct yk_call *call, 
     uint8_t ip[4];
 
     if (!yk_scan_ipv4(&rest, ip) || rest.size > 0 || ip[0] == 0 || ip[0] >= FIRST_MULTICAST_BYTE) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX,
-                              "address: \"%s\" is not the IPv4 address of a host; enter the "
-                              "address on the box's TV, without a port",
-                              text);
+        return yk_call_refuse_field(call, YK_ERROR_SYNTAX, "address",
+                                    "\"%s\" is not the IPv4 address of a host; enter the "
+                                    "address on the box's TV, without a port",
+                                    text);
     }
     yk_append(order->address, sizeof order->address, "", "%u.%u.%u.%u", ip[0], ip[1], ip[2], ip[3]);
     return true;
@@ -77,8 +77,8 @@ static bool read_replaces(struct yk_adoption_order *order, struct yk_call *call,
     }
     order->replaces = gone->entry.id;
     if (gone->kind != YK_KIND_HDMI) {
-        return yk_call_refuse(call, YK_ERROR_KIND_MISMATCH,
-                              "replaces: %s is a USB port; a box can replace only a screen", word);
+        return yk_call_refuse_field(call, YK_ERROR_KIND_MISMATCH, "replaces",
+                                    "%s is a USB port; a box can replace only a screen", word);
     }
     if (order->room[0] != 0) {
         return yk_call_refuse(call, YK_ERROR_SYNTAX,

@@ -20,16 +20,16 @@ static bool read_piece_query(struct yk_call *call, json_t *arguments)
     json_int_t offset = yk_count_from(text);
 
     if (offset < 0) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX,
-                              "offset: invalid value \"%s\"; expected the number of bytes that "
-                              "%s",
-                              text != NULL ? text : "",
-                              call->verb == YK_BOX_PUT ? "the box has received"
-                                                       : "you already have");
+        return yk_call_refuse_field(call, YK_ERROR_SYNTAX, "offset",
+                                    "invalid value \"%s\"; expected the number of bytes that "
+                                    "%s",
+                                    text != NULL ? text : "",
+                                    call->verb == YK_BOX_PUT ? "the box has received"
+                                                             : "you already have");
     }
     if (wait != NULL && !yk_text_is(wait, "0") && !yk_text_is(wait, "1")) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX, "wait: invalid value \"%s\"; expected 0 or 1",
-                              wait);
+        return yk_call_refuse_field(call, YK_ERROR_SYNTAX, "wait",
+                                    "invalid value \"%s\"; expected 0 or 1", wait);
     }
     json_object_del(arguments, "wait"); /* is for the queue */
     json_object_set_new(arguments, "offset", json_integer(offset));
@@ -121,9 +121,8 @@ static bool add_until(struct yk_call *call, json_t *arguments)
     int64_t day = text != NULL ? yk_date_parse(text) : 0;
 
     if (day < 0) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX,
-                              "last_day: invalid date \"%s\"; expected one such as 2026-12-31",
-                              text);
+        return yk_call_refuse_field(call, YK_ERROR_SYNTAX, "last_day",
+                                    "invalid date \"%s\"; expected one such as 2026-12-31", text);
     }
     if (text != NULL) {
         int64_t end_ms = yk_zone_instant(call->control->zone, (day + 1) * YK_DAY_MINUTES);

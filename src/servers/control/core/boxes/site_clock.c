@@ -352,8 +352,8 @@ void yk_post_clock(struct yk_call *call)
     }
     list_boxes(control);
     if (time_s == 0) {
-        yk_call_refuse(call, YK_ERROR_SYNTAX,
-                       "time: missing; give the current time in Unix seconds");
+        yk_call_refuse_field(call, YK_ERROR_SYNTAX, "time",
+                             "missing; give the current time in Unix seconds");
     } else if (yk_flag_of(call->body, "dry")) {
         answer(call, true, time_s);
     } else if (site->setting.phase != IDLE) {

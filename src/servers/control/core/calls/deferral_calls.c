@@ -134,11 +134,11 @@ static bool check_time(const struct request *request)
     json_int_t time_ms = yk_deferral_time(zone, request->occurrence.due, request->delay_ms);
 
     return request->action != DELAY || time_ms > yk_control_wall_ms(control) ||
-           yk_call_refuse(request->call, YK_ERROR_SYNTAX,
-                          "minutes: %s has passed; a delay counts from the scheduled time, %s, so "
-                          "choose a longer one",
-                          YK_LOCAL_TEXT(yk_zone_local(zone, time_ms)),
-                          YK_LOCAL_TEXT(request->occurrence.due));
+           yk_call_refuse_field(request->call, YK_ERROR_SYNTAX, "minutes",
+                                "%s has passed; a delay counts from the scheduled time, %s, so "
+                                "choose a longer one",
+                                YK_LOCAL_TEXT(yk_zone_local(zone, time_ms)),
+                                YK_LOCAL_TEXT(request->occurrence.due));
 }
 
 /* ---- the change */

@@ -179,13 +179,13 @@ static bool check_edits(struct yk_call *call, const json_t *edits)
             return false;
         }
         if (yk_text_of(edit, "method") == NULL || yk_text_of(edit, "path") == NULL) {
-            return yk_call_refuse(call, YK_ERROR_SYNTAX,
-                                  "edits[%zu]: requires \"method\" and \"path\"", i);
+            return yk_call_refuse_field(call, YK_ERROR_SYNTAX, YK_FIELD("edits[%zu]", i),
+                                        "requires \"method\" and \"path\"");
         }
     }
     return (i > 0 && i <= EDITS_MAX) ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX, "edits: has %zu items; give 1 to %d", i,
-                          EDITS_MAX);
+           yk_call_refuse_field(call, YK_ERROR_SYNTAX, "edits", "has %zu items; give 1 to %d", i,
+                                EDITS_MAX);
 }
 
 void yk_impact_answer(struct yk_call *call,

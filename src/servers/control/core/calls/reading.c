@@ -138,9 +138,9 @@ static bool read_number(struct yk_call *call, const char *member, double least, 
     number = strtod(text, &end);
     json_object_set_new(call->query, member, json_real(number));
     return (end != text && *end == 0 && number >= least && number <= most) ||
-           yk_call_refuse_member(call,
-                                 "%s: invalid value \"%s\"; expected a number from %.0f to %.0f",
-                                 member, text, least, most);
+           yk_call_refuse_field(call, YK_ERROR_SYNTAX, member,
+                                "invalid value \"%s\"; expected a number from %.0f to %.0f", text,
+                                least, most);
 }
 
 static bool is_number(const char *text)
@@ -160,10 +160,10 @@ static bool read_since(struct yk_call *call)
         return read_number(call, "since", 0, NUMBER_MAX);
     }
     if (!yk_timestamp_parse(text, &unix_ms)) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX,
-                              "since: invalid value \"%s\"; expected Unix seconds, or an RFC 3339 "
-                              "time with Z or an offset, such as 2026-12-24T18:00:00Z",
-                              text);
+        return yk_call_refuse_field(call, YK_ERROR_SYNTAX, "since",
+                                    "invalid value \"%s\"; expected Unix seconds, or an RFC 3339 "
+                                    "time with Z or an offset, such as 2026-12-24T18:00:00Z",
+                                    text);
     }
     json_object_set_new(call->query, "since", json_real((double)unix_ms / 1000));
     return true;
@@ -184,8 +184,8 @@ static bool check_flag(struct yk_call *call, const char *member)
     const char *text = yk_text_of(call->body, member);
 
     return text == NULL || yk_text_is(text, "true") || yk_text_is(text, "false") ||
-           yk_call_refuse_member(call, "%s: invalid value \"%s\"; expected true or false", member,
-                                 text);
+           yk_call_refuse_field(call, YK_ERROR_SYNTAX, member,
+                                "invalid value \"%s\"; expected true or false", text);
 }
 
 static bool read_problems(struct yk_call *call)

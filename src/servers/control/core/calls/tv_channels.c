@@ -13,9 +13,9 @@ static json_t *keep_channel(struct yk_call *call, const char *member, const json
     struct yk_settings values = {0};
 
     if (!yk_setting_from_value(&values, YK_SETTING_TV_CHANNEL, value) || values.has_value == 0) {
-        yk_call_refuse_member(call, "%s: invalid channel %s; expected %s%s", member,
-                              YK_SHOWN(value != NULL ? value : json_null()), YK_TV_CHANNEL_FORMS,
-                              json_is_number(value) ? ", as a string" : "");
+        yk_call_refuse_field(call, YK_ERROR_SYNTAX, member, "invalid channel %s; expected %s%s",
+                             YK_SHOWN(value != NULL ? value : json_null()), YK_TV_CHANNEL_FORMS,
+                             json_is_number(value) ? ", as a string" : "");
         return NULL;
     }
     return yk_setting_value(&values, YK_SETTING_TV_CHANNEL);
@@ -50,10 +50,10 @@ static bool add_favourite(struct yk_call *call, json_t *kept, size_t index, json
 json_t *yk_keep_favourites(struct yk_call *call, const json_t *given)
 {
     json_t *kept = json_array();
-    bool good =
-        json_array_size(given) <= FAVOURITES_MAX ||
-        yk_call_refuse(call, YK_ERROR_SYNTAX, "favourites: %zu are too many; keep at most %d",
-                       json_array_size(given), FAVOURITES_MAX);
+    bool good = json_array_size(given) <= FAVOURITES_MAX ||
+                yk_call_refuse_field(call, YK_ERROR_SYNTAX, "favourites",
+                                     "%zu are too many; keep at most %d", json_array_size(given),
+                                     FAVOURITES_MAX);
 
     for (size_t i = 0; good && i < json_array_size(given); i++) {
         good =

@@ -41,16 +41,16 @@ static bool check_wall_name(struct yk_call *call, const char *name)
 {
     if (yk_pattern_has_wildcard(name) || yk_room_in(name) != NULL ||
         strncasecmp(name, YK_WALL_PREFIX, strlen(YK_WALL_PREFIX)) == 0) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX,
-                              "name: \"%s\" is invalid: a wall's name cannot contain *, ? or [, or "
-                              "start with room: or wall:; choose another",
-                              name);
+        return yk_call_refuse_field(call, YK_ERROR_SYNTAX, "name",
+                                    "\"%s\" is invalid: a wall's name cannot contain *, ? or [, or "
+                                    "start with room: or wall:; choose another",
+                                    name);
     }
     if (name[strspn(name, "0123456789")] == 0) {
-        return yk_call_refuse(call, YK_ERROR_SYNTAX,
-                              "name: \"%s\" is invalid: on a panel, a number selects a screen; add "
-                              "a word, such as \"Wall %s\"",
-                              name, name);
+        return yk_call_refuse_field(call, YK_ERROR_SYNTAX, "name",
+                                    "\"%s\" is invalid: on a panel, a number selects a screen; add "
+                                    "a word, such as \"Wall %s\"",
+                                    name, name);
     }
     return check_holders(call, name, yk_index_device_ids(call->control, name)) &&
            check_holders(call, name, yk_index_device_names(call->control, name)) &&
@@ -136,10 +136,10 @@ static bool set_shape(struct yk_call *call, json_t *wall)
     }
     count = json_array_size(json_object_get(wall, "screens"));
     return count == yk_wall_cells(wall) ||
-           yk_call_refuse(call, YK_ERROR_SYNTAX,
-                          "screens: a %dx%d video wall needs %u different screens, but got %zu",
-                          (int)yk_integer_of(wall, "rows"), (int)yk_integer_of(wall, "columns"),
-                          yk_wall_cells(wall), count);
+           yk_call_refuse_field(call, YK_ERROR_SYNTAX, "screens",
+                                "a %dx%d video wall needs %u different screens, but got %zu",
+                                (int)yk_integer_of(wall, "rows"),
+                                (int)yk_integer_of(wall, "columns"), yk_wall_cells(wall), count);
 }
 
 /* ---- the calls */

@@ -7,12 +7,17 @@
 #include "control/core/model/values.h"
 #include "core/wire/message_words.h"
 
+struct yk_message_flaw {
+    char member[sizeof "message." + YK_ID_MAX]; /* such as "message.style" */
+    char detail[YK_REFUSAL_MAX];
+};
+
 /* Returns a new object. */
 json_t *yk_message_value(const struct yk_message *message);
 /* Reads an order, or a message with its end; then `order->message.end` is not 0. Null and "" give a
- * zeroed order. False and `why`, which begins with the member's name, when it is not valid. */
+ * zeroed order. False and `flaw` when it is not valid. */
 bool yk_message_order_read(struct yk_message_order *order, const json_t *value,
-                           char why[YK_REFUSAL_MAX]);
+                           struct yk_message_flaw *flaw);
 /* Returns the new object that a preset stores. */
 json_t *yk_message_order_value(const struct yk_message_order *order);
 /* The message of an order that is given at this time. */

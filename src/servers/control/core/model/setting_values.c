@@ -27,9 +27,9 @@ json_t *yk_setting_value(const struct yk_settings *settings, enum yk_setting key
 static bool message_from_value(struct yk_settings *settings, const json_t *value)
 {
     struct yk_message_order order;
-    char why[YK_REFUSAL_MAX];
+    struct yk_message_flaw flaw;
 
-    if (value == NULL || !yk_message_order_read(&order, value, why) ||
+    if (value == NULL || !yk_message_order_read(&order, value, &flaw) ||
         (order.message.text[0] != 0 && order.message.end == 0)) {
         return false;
     }

@@ -37,9 +37,9 @@ static bool has_message(const struct yk_control *control, const struct yk_messag
                         const json_t *value)
 {
     struct yk_message_order order;
-    char why[YK_REFUSAL_MAX];
+    struct yk_message_flaw flaw;
 
-    if (!yk_message_order_read(&order, value, why)) {
+    if (!yk_message_order_read(&order, value, &flaw)) {
         return false;
     }
     return yk_message_is_up(shown, yk_control_wall_ms(control))

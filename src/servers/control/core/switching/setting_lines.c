@@ -13,6 +13,14 @@
 
 /* ---- reading */
 
+/* In a request with lines, the text begins with the line's number, which is no member. */
+static bool refuse_setting(struct yk_call *call, const char *place, const char *name,
+                           const char *detail)
+{
+    return place[0] != '\0' ? yk_call_refuse(call, YK_ERROR_SYNTAX, "%s%s: %s", place, name, detail)
+                            : yk_call_refuse_field(call, YK_ERROR_SYNTAX, name, "%s", detail);
+}
+
 static bool check_member(struct yk_call *call, const char *place, const char *name,
                          const json_t *value)
 {
@@ -36,21 +44,26 @@ static bool check_member(struct yk_call *call, const char *place, const char *na
     }
     if (key == YK_SETTING_MESSAGE) {
         struct yk_message_order order;
-        char why[YK_REFUSAL_MAX];
+        struct yk_message_flaw flaw;
 
-        return yk_message_order_read(&order, value, why) ||
-               yk_call_refuse_member(call, "%s%s", place, why);
+        return yk_message_order_read(&order, value, &flaw) ||
+               refuse_setting(call, place, flaw.member, flaw.detail);
     }
     if (key == YK_SETTING_FALLBACK && json_is_string(value) &&
         json_string_length(value) <= YK_NAME_BYTES_MAX) {
         return true; /* it may be a name */
     }
-    return (yk_setting_from_value(&scratch, key, value) &&
-            (key != YK_SETTING_TV_CHANNEL || scratch.has_value != 0)) ||
-           yk_call_refuse_member(
-               call, "%s%s: invalid value %s; expected %s%s", place, name, YK_SHOWN(value),
-               yk_setting_values(key),
-               json_is_number(value) && key == YK_SETTING_TV_CHANNEL ? ", as a string" : "");
+    if (yk_setting_from_value(&scratch, key, value) &&
+        (key != YK_SETTING_TV_CHANNEL || scratch.has_value != 0)) {
+        return true;
+    }
+
+    char detail[YK_REFUSAL_MAX] = "";
+
+    yk_append(detail, sizeof detail, "", "invalid value %s; expected %s%s", YK_SHOWN(value),
+              yk_setting_values(key),
+              json_is_number(value) && key == YK_SETTING_TV_CHANNEL ? ", as a string" : "");
+    return refuse_setting(call, place, name, detail);
 }
 
 bool yk_check_settings(struct yk_call *call, size_t index, json_t *set)
@@ -81,9 +94,10 @@ bool yk_check_settings(struct yk_call *call, size_t index, json_t *set)
 static bool read_order(struct yk_message_order *order, const json_t *set)
 {
     const json_t *value = json_object_get(set, yk_setting_name(YK_SETTING_MESSAGE));
-    char why[YK_REFUSAL_MAX];
+    struct yk_message_flaw flaw;
 
-    return value != NULL && yk_message_order_read(order, value, why) && order->message.text[0] != 0;
+    return value != NULL && yk_message_order_read(order, value, &flaw) &&
+           order->message.text[0] != 0;
 }
 
 yk_setting_set yk_read_settings(const struct yk_rights *rights, const json_t *set,
@@ -285,8 +299,8 @@ json_t *yk_keep_settings(struct yk_call *call, const char *screen, const json_t 
     kept = yk_settings_value(&values, keys);
     if (read_order(&order, set)) {
         if (order.message.end != 0) {
-            yk_call_refuse(call, YK_ERROR_SYNTAX,
-                           "message.end: a preset can run again; use \"for\" or \"until\"");
+            yk_call_refuse_field(call, YK_ERROR_SYNTAX, "message.end",
+                                 "a preset can run again; use \"for\" or \"until\"");
             json_decref(kept);
             return NULL;
         }

@@ -36,9 +36,9 @@ bool yk_check_layout(struct yk_call *call, const char *member, unsigned *rows, u
     const json_t *layout = json_object_get(call->body, member);
 
     return yk_wall_parse(yk_slice_of(json_string_value(layout)), rows, columns) ||
-           yk_call_refuse_member(call,
-                                 "%s: invalid value %s; expected ROWSxCOLUMNS from 1x2 to %dx%d",
-                                 member, YK_SHOWN(layout), YK_WALL_SIDE_MAX, YK_WALL_SIDE_MAX);
+           yk_call_refuse_field(call, YK_ERROR_SYNTAX, member,
+                                "invalid value %s; expected ROWSxCOLUMNS from 1x2 to %dx%d",
+                                YK_SHOWN(layout), YK_WALL_SIDE_MAX, YK_WALL_SIDE_MAX);
 }
 
 static bool check_source(struct yk_call *call)
@@ -96,8 +96,8 @@ json_t *yk_split_lines(struct yk_call *call)
     const char *id;
 
     if (json_object_get(call->body, "wall") != NULL || yk_flag_of(call->body, "previous")) {
-        yk_call_refuse(call, YK_ERROR_SYNTAX,
-                       "split: cannot be combined with \"wall\" or \"previous\"");
+        yk_call_refuse_field(call, YK_ERROR_SYNTAX, "split",
+                             "cannot be combined with \"wall\" or \"previous\"");
         return NULL;
     }
     screens = yk_call_screens(call, json_object_get(call->body, "screens"), YK_KIND_HDMI);
