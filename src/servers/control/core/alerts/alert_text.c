@@ -220,17 +220,18 @@ static json_t *describe_cause(struct yk_control *control, struct common all, con
 static void blame_clock(json_t *alert, const struct yk_control *control,
                         const struct yk_problem_report *report, bool is_one_host)
 {
-    char cause[YK_REFUSAL_MAX];
+    struct yk_trouble cause = {};
 
     for (size_t i = 0; i < report->count; i++) {
         const struct yk_id id = yk_id_from(yk_problem_key(report->members[i]));
 
         if (report->members[i]->found.is_offline &&
-            yk_clock_explain_refusal(control, &id, cause, sizeof cause)) {
+            yk_clock_explain_refusal(control, &id, &cause)) {
             json_object_set_new(alert, "remedy",
-                                is_one_host ? json_string(cause)
-                                            : json_sprintf("%s: %s; for other hosts, %s", id.text,
-                                                           cause, yk_text_of(alert, "remedy")));
+                                is_one_host
+                                    ? json_string(cause.text)
+                                    : json_sprintf("%s: %s; for other hosts, %s", id.text,
+                                                   cause.text, yk_text_of(alert, "remedy")));
             return;
         }
     }

@@ -277,7 +277,7 @@ static void survey_waiting(struct yk_control *control, struct yk_tracker *tracke
     }
 
     struct yk_waiting_runs waiting = yk_waiting_runs(control);
-    char remedy[YK_REFUSAL_MAX] = YK_ALL_OFFLINE_REMEDY;
+    struct yk_trouble remedy = {.text = YK_ALL_OFFLINE_REMEDY};
 
     for (struct yk_device **at = yk_devices_in_order(control); *at != NULL; at++) {
         const char *id = yk_device_id(*at);
@@ -286,14 +286,14 @@ static void survey_waiting(struct yk_control *control, struct yk_tracker *tracke
             yk_device_verdict(control, *at).off != YK_OFF_NO &&
             !yk_is_device_silenced(control, id)) {
             json_array_append_new(finding->screens, json_string(id));
-            yk_clock_explain_refusal(control, &(*at)->entry.id, remedy, sizeof remedy);
+            yk_clock_explain_refusal(control, &(*at)->entry.id, &remedy);
         }
     }
     if (json_array_size(finding->screens) > 0) {
         note_run(tracker, WAITING_KEY, true,
                  json_sprintf("schedule %s could not run at %s: no device is online",
                               waiting.opening, YK_LOCAL_TEXT(waiting.due)),
-                 json_string(remedy));
+                 json_string(remedy.text));
     }
     json_decref(waiting.powers);
 }

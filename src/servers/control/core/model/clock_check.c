@@ -8,7 +8,6 @@
 #include "control/core/model/devices.h"
 #include "control/core/model/hosts.h"
 #include "control/core/model/notes.h"
-#include "diagnosis/remedy.h"
 
 #define REVIEW_INTERVAL YK_SECOND
 /* Each node announces itself within this time. Until then, frames that were queued during a pause
@@ -180,16 +179,24 @@ void yk_clock_annotate(const struct yk_control *control, json_t *object)
     }
 }
 
-bool yk_clock_explain_refusal(const struct yk_control *control, const struct yk_id *node, char *out,
-                              size_t capacity)
+bool yk_clock_explain_refusal(const struct yk_control *control, const struct yk_id *node,
+                              struct yk_trouble *trouble)
 {
     return control->clocks.verdict != YK_CLOCK_DISPUTED &&
            yk_control_why_unheard(control, node).why != 0 &&
-           yk_clock_explain(control, node, out, capacity);
+           yk_clock_explain(control, node, trouble);
 }
 
-bool yk_clock_explain(const struct yk_control *control, const struct yk_id *node, char *out,
-                      size_t capacity)
+/* A remedy that needs a shell stays a part of the cause, which the web UI does not show to staff. */
+static void advise(struct yk_trouble *trouble, bool is_on_box, const char *in_shell)
+{
+    trouble->remedy_at = is_on_box ? strlen(trouble->text) + strlen("; ") : 0;
+    yk_append(trouble->text, YK_TROUBLE_MAX, "; ", "%s",
+              is_on_box ? YK_CLOCK_BOX_REMEDY : in_shell);
+}
+
+bool yk_clock_explain(const struct yk_control *control, const struct yk_id *node,
+                      struct yk_trouble *trouble)
 {
     const struct yk_site *site = &control->observer.site;
     struct yk_refused refused = yk_control_why_unheard(control, node);
@@ -200,20 +207,19 @@ bool yk_clock_explain(const struct yk_control *control, const struct yk_id *node
                      blocks_frames(peer->clock_ahead_ms);
 
     if (control->clocks.verdict == YK_CLOCK_DISPUTED && blocks_frames(control->clocks.ahead_ms)) {
-        describe(out, capacity, control->clocks.ahead_ms);
-        yk_append(out, capacity, "; ", "%s", server_remedy(control));
+        describe(trouble->text, YK_TROUBLE_MAX, control->clocks.ahead_ms);
+        advise(trouble, control->is_on_box, server_remedy(control));
         return true;
     }
 
-    bool is_on_box = yk_box_of(control, node->text) != NULL;
     bool was_ahead = refused.why == YK_REFUSED_HIGH;
 
     if (is_ahead || is_behind || was_ahead) {
-        snprintf(out, capacity, "its clock %s over an hour %s the control server's; %s",
-                 was_ahead ? "was" : "is", is_ahead || was_ahead ? "ahead of" : "behind",
-                 is_on_box   ? YK_CLOCK_BOX_REMEDY
-                 : was_ahead ? "run \"yoke list\" on its host for instructions"
-                             : "set the time on its host (\"timedatectl\")");
+        snprintf(trouble->text, YK_TROUBLE_MAX, "its clock %s over an hour %s the control server's",
+                 was_ahead ? "was" : "is", is_ahead || was_ahead ? "ahead of" : "behind");
+        advise(trouble, yk_box_of(control, node->text) != NULL,
+               was_ahead ? "run \"yoke list\" on its host for instructions"
+                         : "set the time on its host (\"timedatectl\")");
     }
     return is_ahead || is_behind || was_ahead;
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "control/core/control.h"
+#include "diagnosis/trouble.h"
 
 enum yk_clock_verdict {
     YK_CLOCK_UNKNOWN, /* no node to compare with */
@@ -53,10 +54,10 @@ struct yk_clock_reading yk_clock_read(const struct yk_control *control);
 /* Adds `clock_ahead_ms` to an object if the server's clock is known to be wrong. */
 void yk_clock_annotate(const struct yk_control *control, json_t *object);
 /* If a clock difference keeps the server and this node from hearing each other, writes the cause
- * and the remedy and returns true. */
-bool yk_clock_explain(const struct yk_control *control, const struct yk_id *node, char *out,
-                      size_t capacity);
+ * and the remedy into `trouble`, and returns true. */
+bool yk_clock_explain(const struct yk_control *control, const struct yk_id *node,
+                      struct yk_trouble *trouble);
 /* The same, but only while the node's frames arrive and are refused, and the server's clock is not
  * in doubt. Such a node has power and a cable. */
-bool yk_clock_explain_refusal(const struct yk_control *control, const struct yk_id *node, char *out,
-                              size_t capacity);
+bool yk_clock_explain_refusal(const struct yk_control *control, const struct yk_id *node,
+                              struct yk_trouble *trouble);

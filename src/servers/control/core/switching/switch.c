@@ -183,12 +183,12 @@ void yk_switch_decide(struct yk_switch_line *line, enum yk_result result, const 
                       json_t *text)
 {
     struct yk_switch *request = line->of;
-    char cause[YK_REFUSAL_MAX];
+    struct yk_trouble clock = {};
 
     if ((result == YK_RESULT_UNANSWERED || result == YK_RESULT_WAITING) &&
-        yk_clock_explain(request->control, &line->screen, cause, sizeof cause)) {
+        yk_clock_explain(request->control, &line->screen, &clock)) {
         json_decref(text);
-        text = json_string(cause);
+        text = json_string(clock.text);
     }
     if (line->is_awaited) {
         yk_control_is_due(request->control, request->control->now + 1);
