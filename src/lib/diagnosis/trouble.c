@@ -480,6 +480,29 @@ bool yk_trouble_describe(struct yk_trouble *trouble, const struct yk_site *site,
     return true;
 }
 
+void yk_trouble_describe_generally(struct yk_trouble *trouble, const struct yk_peer *peer,
+                                   const struct yk_node_verdict *verdict, bool is_for_staff)
+{
+    const struct writer writer = {.out = trouble, .verdict = verdict};
+    struct yk_trouble report = {};
+
+    if (verdict->fault == YK_FAULT_NONE) {
+        return;
+    }
+    PUT(&writer, "%s", yk_verdict_words(verdict)->detail);
+    if (peer->role == YK_ROLE_PRODUCER && yk_faults_has(yk_faults_of(peer), verdict->fault) &&
+        !yk_fault_is(verdict->fault, YK_IS_UNMENTIONED) &&
+        quote(&(struct writer){.out = &report, .verdict = verdict}, peer,
+              peer->has_err ? yk_peer_text(peer).err : yk_peer_text(peer).evidence) &&
+        !report.is_about_appliance) {
+        struct yk_slice cause = yk_trouble_cause(&report);
+
+        PUT(&writer, "%.*s", (int)cause.size, (const char *)cause.data);
+    }
+    advise(&writer,
+           is_for_staff ? yk_verdict_staff_remedy(verdict) : yk_verdict_remedy(verdict).text);
+}
+
 struct yk_slice yk_trouble_cause(const struct yk_trouble *trouble)
 {
     size_t end = trouble->remedy_at > 0 ? trouble->remedy_at - strlen("; ") : strlen(trouble->text);

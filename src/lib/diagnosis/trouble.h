@@ -45,6 +45,10 @@ bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer
 bool yk_trouble_describe(struct yk_trouble *trouble, const struct yk_site *site,
                          const struct yk_peer *peer, const struct yk_node_verdict *verdict,
                          yk_time now, bool names_holder);
+/* The fault table's cause and remedy for a live node, which name no other node but its source. A
+ * source's own report is added to the cause. */
+void yk_trouble_describe_generally(struct yk_trouble *trouble, const struct yk_peer *peer,
+                                   const struct yk_node_verdict *verdict, bool is_for_staff);
 /* The text without age and remedy; may be empty. */
 struct yk_slice yk_trouble_cause(const struct yk_trouble *trouble);
 /* Writes what an offline screen gets when it returns; see yk_observer_waiting. Returns `out`, which

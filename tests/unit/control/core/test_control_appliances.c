@@ -108,7 +108,8 @@ START_TEST(an_encrypted_source_goes_only_to_screens_that_announce_decryption)
     bar_power("pc", true);
     bar_pass(15 * YK_SECOND);
     STATE("anna", "screens", "look", "ok failed ok");
-    STATE("anna", "screens", "why", "- cannot decode pc \"PC\": " NEEDS_PLAYER " -");
+    ck_assert_pstr_eq(json_string_value(trace_get("root GET /screens/tv-2", "why")),
+                      "cannot decode pc \"PC\": " NEEDS_PLAYER);
     CALL(SWITCH("anna", "*", "pc"),
          "tv-1>pc cannot-decode, tv-2>pc cannot-decode, tv-10>pc cannot-decode");
     CALL("root PUT /salvos/pc {'lines':[{'screen':'tv-2','source':'pc','set':{'fallback':'pc'}}]}",

@@ -217,7 +217,9 @@ START_TEST(the_holder_is_named_within_the_rooms_of_the_account)
     ck_assert_ptr_nonnull(strstr(view_of("anna", "tv-10", "why"), "in use at another port"));
     trace_switch_off("seat");
     ck_assert_ptr_nonnull(strstr(view_of("root", "tv-10", "why"), "which is offline"));
-    ck_assert_str_eq(view_of("anna", "tv-10", "why"), "busy");
+    ck_assert_ptr_nonnull(
+        strstr(view_of("anna", "tv-10", "why"), yk_fault_info(YK_FAULT_USB_FAILED)->detail));
+    ck_assert_ptr_null(strstr(view_of("anna", "tv-10", "why"), "seat"));
 }
 END_TEST
 
@@ -238,7 +240,8 @@ START_TEST(a_kept_disk_is_named_at_both_ports)
     ck_assert_str_eq(view_of("root", "tv-10", "why"),
                      "the disk is still at Seat: disk 2-4 at /mnt is in use; close its "
                      "files, or unmount it");
-    ck_assert_ptr_nonnull(strstr(view_of("anna", "tv-10", "why"), "still at another port"));
+    ck_assert_ptr_nonnull(
+        strstr(view_of("anna", "tv-10", "why"), yk_fault_info(YK_FAULT_USB_DISK_BUSY)->detail));
     ck_assert_ptr_null(strstr(view_of("anna", "tv-10", "why"), "/mnt"));
     bar_node("keys")->driver = YK_REPORT_ERROR; /* it lacks another device */
     bar_node("keys")->fault = YK_FAULT_USB_FAILED;

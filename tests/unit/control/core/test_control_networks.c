@@ -252,9 +252,10 @@ START_TEST(an_id_that_exists_twice_is_a_fault_until_one_is_gone)
     CALL("root GET /events", "ok");
     announce_twin("tv-2");
     ck_assert_str_eq(code_in_events("tv-2"), "duplicate-id");
-    STATE("anna", "screens", "why",
-          "- two devices use this ID, at 10.3.0.21 and at 10.4.0.9; change the ID of one, "
-          "then restart the other -");
+    ck_assert_pstr_eq(
+        json_string_value(trace_get("root GET /screens/tv-2", "why")),
+        "two devices use this ID, at 10.3.0.21 and at 10.4.0.9; change the ID of one, "
+        "then restart the other");
     announce_twin("sat");
     ck_assert_str_eq(code_of("sat"), "duplicate-id");
     ck_assert_str_eq(code_in_events("tv-1"), "duplicate-id");

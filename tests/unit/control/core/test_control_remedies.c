@@ -233,6 +233,17 @@ START_TEST(a_camera_gets_no_advice_for_web_pages)
 }
 END_TEST
 
+static void expect_table_texts(const char *call, enum yk_fault fault)
+{
+    const json_t *view = bar_wait(bar_call("%s", call));
+    json_t *why =
+        json_sprintf("%s; %s", yk_fault_info(fault)->detail, part_of(view, "verdict", "remedy"));
+
+    ck_assert_pstr_eq(yk_text_of(view, "why"), json_string_value(why));
+    ck_assert_pstr_eq(part_of(view, "diagnosis", "cause"), yk_fault_info(fault)->detail);
+    json_decref(why);
+}
+
 START_TEST(a_screens_own_fault_does_not_name_another_rooms_source)
 {
     open_boxes();
@@ -246,8 +257,47 @@ START_TEST(a_screens_own_fault_does_not_name_another_rooms_source)
     bar_describe(BOX);
     pass(NOTICED);
     MENTIONS(yk_text_of(view_of("screens", BOX), "why"), "cannot decode News");
-    ck_assert_str_eq(trace_members(trace_get("anna GET /state", "screens"), "why"),
-                     yk_fault_info(YK_FAULT_BAD_MEDIA)->detail);
+    expect_table_texts("anna GET /screens/" BOX, YK_FAULT_BAD_MEDIA);
+}
+END_TEST
+
+START_TEST(a_limited_account_gets_a_screens_report_in_no_wording)
+{
+    open_boxes();
+    CALL("root PUT /rooms/Terrace {'screens':['" BOX "'],'sources':['" MENU "']}", "ok");
+    CALL("root PUT /rooms/Office {'sources':['pc']}", "ok");
+    CALL("root PUT /accounts/anna {'role':'operator','rooms':['Terrace']}", "ok");
+    report(BOX, YK_FAULT_PLAYER_FAILED, "it has stopped after the stream of (pc).");
+    CALL(SWITCH("anna", BOX, MENU), BOX ">" MENU " saved");
+    pass(NOTICED);
+    MENTIONS(yk_text_of(view_of("screens", BOX), "why"), "(pc)");
+    expect_table_texts("anna GET /screens/" BOX, YK_FAULT_PLAYER_FAILED);
+
+    char *whole = json_dumps(trace_get("root GET /log {'problems':'false'}", "rows"), 0);
+    char *limited = json_dumps(trace_get("anna GET /log {'problems':'false'}", "rows"), 0);
+
+    MENTIONS(whole, "(pc)");
+    MENTIONS(limited, yk_fault_info(YK_FAULT_PLAYER_FAILED)->detail);
+    ck_assert_ptr_null(strstr(limited, "(pc)"));
+    free(whole);
+    free(limited);
+}
+END_TEST
+
+START_TEST(a_limited_account_gets_the_report_of_its_source_and_a_step_for_its_role)
+{
+    open_boxes();
+    CALL("root PUT /rooms/Terrace {'screens':['" BOX "'],'sources':['" MENU "']}", "ok");
+    CALL("root PUT /accounts/anna {'role':'staff','rooms':['Terrace']}", "ok");
+    report(MENU, YK_FAULT_INPUT_FAILED, REPORT "; " SHELL_ADVICE);
+
+    json_t *wanted = json_sprintf(
+        "%s: it is broken; switch to another source, and ask an admin to check this one",
+        yk_fault_info(YK_FAULT_INPUT_FAILED)->detail);
+
+    ck_assert_pstr_eq(json_string_value(trace_get("anna GET /sources/" MENU, "why")),
+                      json_string_value(wanted));
+    json_decref(wanted);
 }
 END_TEST
 
@@ -357,21 +407,24 @@ END_TEST
 
 int main(void)
 {
-    const TTest *const tests[] = {no_remedy_for_a_box_names_a_command_a_unit_or_a_path,
-                                  staff_can_follow_the_remedy_of_every_fault,
-                                  a_remedy_that_erases_uploads_says_to_download_them_first,
-                                  views_and_alerts_replace_the_advice_of_a_node_on_a_box,
-                                  a_node_on_another_host_keeps_its_advice,
-                                  a_page_with_a_login_form_is_not_called_a_camera,
-                                  a_camera_gets_no_advice_for_web_pages,
-                                  a_screens_own_fault_does_not_name_another_rooms_source,
-                                  an_offline_box_needs_no_shell,
-                                  a_new_warning_is_shown_but_is_no_problem,
-                                  a_reduced_picture_raises_no_alert,
-                                  a_server_on_a_box_reports_its_database_without_a_shell,
-                                  a_caller_from_the_web_is_sent_to_settings,
-                                  an_admin_can_ignore_unused_sources_unless_the_configuration_does,
-                                  NULL};
+    const TTest *const tests[] = {
+        no_remedy_for_a_box_names_a_command_a_unit_or_a_path,
+        staff_can_follow_the_remedy_of_every_fault,
+        a_remedy_that_erases_uploads_says_to_download_them_first,
+        views_and_alerts_replace_the_advice_of_a_node_on_a_box,
+        a_node_on_another_host_keeps_its_advice,
+        a_page_with_a_login_form_is_not_called_a_camera,
+        a_camera_gets_no_advice_for_web_pages,
+        a_screens_own_fault_does_not_name_another_rooms_source,
+        a_limited_account_gets_a_screens_report_in_no_wording,
+        a_limited_account_gets_the_report_of_its_source_and_a_step_for_its_role,
+        an_offline_box_needs_no_shell,
+        a_new_warning_is_shown_but_is_no_problem,
+        a_reduced_picture_raises_no_alert,
+        a_server_on_a_box_reports_its_database_without_a_shell,
+        a_caller_from_the_web_is_sent_to_settings,
+        an_admin_can_ignore_unused_sources_unless_the_configuration_does,
+        NULL};
 
     return suite_main("control_remedies", tests);
 }

@@ -5,9 +5,6 @@
 #include "control/core/model/preset_part.h"
 #include "control/core/model/record_types.h"
 #include "control/core/model/wall_record.h"
-#include "diagnosis/label.h"
-
-#define WORD_ENDS " ,;:"
 
 static bool is_visible(const struct yk_rights *rights, enum yk_visibility visibility,
                        const char *key, const json_t *record)
@@ -49,24 +46,6 @@ const char *yk_view_type(const struct yk_rights *rights, const char *table, cons
     return device != NULL ? yk_role_word(device->role) : type->name;
 }
 
-bool yk_names_hidden_device(const struct yk_rights *rights, const char *text)
-{
-    for (const char *at = rights->rooms != nullptr && text != nullptr ? text : ""; *at != 0;) {
-        size_t size = strcspn(at, WORD_ENDS);
-        struct yk_id id;
-        const struct yk_device *device =
-            yk_id_parse(&id, (struct yk_slice){(const uint8_t *)at, size})
-                ? yk_device_find(rights->control, id.text)
-                : nullptr;
-
-        if (device != nullptr && !yk_sees_device(rights, device)) {
-            return true;
-        }
-        at += size + strspn(at + size, WORD_ENDS);
-    }
-    return false;
-}
-
 /* A source that was removed may have been another room's. */
 json_t *yk_result_for(const struct yk_rights *rights, json_t *result)
 {
@@ -75,15 +54,19 @@ json_t *yk_result_for(const struct yk_rights *rights, json_t *result)
     const char *id = set != nullptr ? yk_text_of(set, "fallback") : yk_text_of(result, "source");
     const char *outcome = yk_text_of(result, "outcome"), *text = nullptr;
     bool is_hidden = id != nullptr && !yk_sees_device(rights, yk_device_find(rights->control, id));
-    bool is_diagnosed = yk_text_is(outcome, "pending") || yk_text_is(outcome, "error");
+    bool has_failed = yk_text_is(outcome, "error");
 
     if (is_hidden && yk_text_is(yk_text_of(verdict, "node"), id)) {
         text = yk_text_of(verdict, "detail");
     } else if (is_hidden && yk_text_is(outcome, "refused") &&
                !yk_text_is(yk_text_of(result, "reason"), "unknown")) {
         text = "cannot be switched to this source";
-    } else if (!is_diagnosed ||
-               !(is_hidden || yk_names_hidden_device(rights, yk_text_of(result, "text")))) {
+    } else if (rights->rooms != nullptr && (has_failed || yk_text_is(outcome, "pending"))) {
+        text =
+            verdict != nullptr
+                ? yk_text_of(verdict, "detail")
+                : yk_fault_info(has_failed ? YK_FAULT_DRIVER_FAILED : YK_FAULT_NOT_READY)->detail;
+    } else {
         return json_incref(result);
     }
     result = json_copy(result);
