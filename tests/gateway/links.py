@@ -68,11 +68,7 @@ def test_a_code_in_the_path_is_only_redirected(lab):
         for path in (f"/{code}", f"/{code[:8].upper()}-{code[8:12]}%20{code[12:]}/"):
             response = request(tablet, screen, path)
             case.equal((response.status, response.getheader("Location")), (301, f"/#{code}"), path)
-        case.equal(
-            request(tablet, screen, f"/{code}/stream?page=old").read(),
-            b"\0\0\0D\0\0\0\2\0\0\0\0",
-            "what a page of 0.10.0 gets",
-        )
+        case.equal(request(tablet, screen, f"/{code}/stream?page=old").status, 404, "a stream for the code")
         response = request(tablet, screen, f"/%23{code}")
         case.equal((response.status, response.getheader("Location")), (301, f"./#{code}"), "an escaped #")
         case.equal(request(tablet, screen, f"/%23{code}/").getheader("Location"), f"../#{code}/", "with a slash")

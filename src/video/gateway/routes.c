@@ -240,23 +240,14 @@ static void handle_ticket(struct yk_gateway *gateway, struct yk_http_request *re
 }
 
 /* Links from before 0.11.0 have their code in the path. The answer is the same for a wrong one. */
-static void handle_stored_link(struct yk_gateway *gateway, struct yk_http_request *request,
-                               const struct yk_link_code *code, const char *route)
+static void redirect_stored_link(struct yk_gateway *gateway, struct yk_http_request *request,
+                                 const struct yk_link_code *code)
 {
-    if (route[0] == '\0') {
-        char target[sizeof "/#" + YK_LINK_CODE_LENGTH];
+    char target[sizeof "/#" + YK_LINK_CODE_LENGTH];
 
-        snprintf(target, sizeof target, "/#%s", code->text);
-        gateway->table->answer(request, MOVED, "text/plain", "",
-                               (const char *const[]){"Location", target});
-    } else { /* a page that is still open learns the format, and reloads itself */
-        struct yk_bytes notice = {};
-
-        yk_record_write(&notice,
-                        (struct yk_record){.type = YK_RECORD_DISPLAY, .value = YK_RECORD_FORMAT});
-        gateway->table->answer_bytes(request, OK, BINARY, notice.data, notice.size, nullptr);
-        yk_bytes_free(&notice);
-    }
+    snprintf(target, sizeof target, "/#%s", code->text);
+    gateway->table->answer(request, MOVED, "text/plain", "",
+                           (const char *const[]){"Location", target});
 }
 
 static void on_call(void *owner, struct yk_http_request *request)
@@ -271,8 +262,8 @@ static void on_call(void *owner, struct yk_http_request *request)
         const struct yk_offer offer = yk_ticket_offer(&gateway->issuer);
 
         gateway->table->answer_bytes(request, OK, BINARY, &offer, sizeof offer, nullptr);
-    } else if (yk_ticket_parse_code(&code, word)) {
-        handle_stored_link(gateway, request, &code, route);
+    } else if (route[0] == '\0' && yk_ticket_parse_code(&code, word)) {
+        redirect_stored_link(gateway, request, &code);
     } else if (route[0] == '\0') { /* the page explains a wrong link, and keeps trying it */
         gateway->table->answer(request, word[0] == '\0' ? OK : NOT_FOUND,
                                "text/html; charset=utf-8", page_html, policy);
