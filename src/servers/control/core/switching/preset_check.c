@@ -90,12 +90,10 @@ struct yk_preset_check yk_lines_check(struct yk_rights rights, const json_t *lin
 
     json_decref(who);
     if (check.plan == NULL) {
-        check.flaw = json_string(json_array_size(lines) == 0
-                                     ? "it has no screens"
-                                     : "it gives a screen two different sources or settings");
+        check.flaw = json_string("it gives a screen two different sources or settings");
         return check;
     }
-    if (check.plan->lines == nullptr) { /* it names only boxes without a TV */
+    if (check.plan->lines == nullptr) { /* also if it names only boxes without a TV */
         check.flaw = json_string("it has no screens");
     }
     for (const struct yk_switch_line *line = check.plan->lines; line != NULL && check.flaw == NULL;
