@@ -23,15 +23,11 @@ static struct yk_slice finish(struct yk_json_writer *line)
 
 static void write_hex(struct yk_json_writer *line, const char *name, struct yk_slice raw)
 {
-    static const char digits[] = "0123456789abcdef";
     char text[2 * (YK_FRAME_MAX + 1)];
-    size_t size = 0;
+    size_t size = raw.size < sizeof text / 2 ? raw.size : sizeof text / 2;
 
-    for (size_t i = 0; i < raw.size && size + 2 <= sizeof text; i++) {
-        text[size++] = digits[raw.data[i] >> 4];
-        text[size++] = digits[raw.data[i] & 15];
-    }
-    yk_line_text(line, name, true, (struct yk_slice){(const uint8_t *)text, size});
+    yk_hex_digits(text, raw.data, size);
+    yk_line_text(line, name, true, (struct yk_slice){(const uint8_t *)text, 2 * size});
 }
 
 struct yk_slice yk_frame_json(uint8_t bytes[YK_SNOOP_LINE_MAX], struct yk_timestamp at,

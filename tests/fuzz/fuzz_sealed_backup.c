@@ -7,6 +7,7 @@
 #include <sys/param.h>
 
 #include "control/database/sealed_backup.h"
+#include "core/wire/types.h"
 #include "fuzz/fuzz.h"
 
 #define CODE "7KQ2-M9XD-4TFB-7KQ2-M9XD-4TFB"
@@ -28,7 +29,7 @@ int cheap_scrypt(const char *secret, size_t secret_size, const unsigned char *sa
     const int result =
         real_scrypt(secret, secret_size, salt, salt_size, 2, 1, 1, memory_max, key, key_size);
 
-    yk_box_hex(stretched.hex, key, key_size);
+    yk_hex(stretched.hex, key, key_size);
     return result;
 }
 

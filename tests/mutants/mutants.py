@@ -101,8 +101,8 @@ MUTANTS = [
      "yk_hash_equal(hex, sig.data, YK_SIG_SIZE)", "yk_hash_equal(hex, sig.data, YK_SIG_SIZE / 2)"),
     ("second-key-refused", "wire/auth.c", "i < 2 && verified == NULL", "i < 1 && verified == NULL"),
     ("signs-with-the-second-key", "wire/auth.c",
-     "    hmac(&auth->key, parts, digest);\n    write_hex",
-     "    hmac(auth->next.set ? &auth->next : &auth->key, parts, digest);\n    write_hex"),
+     "    hmac(&auth->key, parts, digest);\n    yk_hex_digits",
+     "    hmac(auth->next.set ? &auth->next : &auth->key, parts, digest);\n    yk_hex_digits"),
     ("frame-under-another-key-keeps-its-node-alive", "site/site.c",
      "        note_refused(site, frame, drop, from, now);\n",
      "        struct yk_peer *peer = (struct yk_peer *)yk_peers_find(&site->peers, &frame->origin);\n\n"

@@ -12,22 +12,12 @@ static void save_pad(struct yk_hash_state *state, const uint8_t key[YK_BLOCK_SIZ
     explicit_bzero(block, sizeof(block));
 }
 
-static void write_hex(const uint8_t *bytes, size_t size, char *out)
-{
-    static const char digits[] = "0123456789abcdef";
-
-    for (size_t i = 0; i < size; i++) {
-        out[2 * i] = digits[bytes[i] >> 4];
-        out[2 * i + 1] = digits[bytes[i] & 15];
-    }
-}
-
 static void save_fingerprint(char fingerprint[YK_FINGERPRINT_SIZE], struct yk_slice key)
 {
     uint8_t digest[YK_DIGEST_SIZE];
 
     yk_hash((struct yk_slice[]){yk_slice_of("yoke key"), key}, digest);
-    write_hex(digest, (YK_FINGERPRINT_SIZE - 1) / 2, fingerprint);
+    yk_hex_digits(fingerprint, digest, (YK_FINGERPRINT_SIZE - 1) / 2);
     explicit_bzero(digest, sizeof(digest));
 }
 
@@ -87,7 +77,7 @@ size_t yk_auth_sign(const struct yk_auth *auth, const struct yk_slice parts[2],
         return 0;
     }
     hmac(&auth->key, parts, digest);
-    write_hex(digest, YK_DIGEST_SIZE, sig);
+    yk_hex_digits(sig, digest, YK_DIGEST_SIZE);
     return YK_SIG_SIZE;
 }
 
@@ -106,7 +96,7 @@ bool yk_auth_verify(const struct yk_auth *auth, const struct yk_slice parts[2], 
     for (size_t i = 0; sig.size > 0 && i < 2 && verified == NULL; i++) {
         if (keys[i]->set) {
             hmac(keys[i], parts, digest->bytes);
-            write_hex(digest->bytes, YK_DIGEST_SIZE, hex);
+            yk_hex_digits(hex, digest->bytes, YK_DIGEST_SIZE);
             verified = yk_hash_equal(hex, sig.data, YK_SIG_SIZE) ? keys[i] : NULL;
         }
     }

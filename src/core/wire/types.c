@@ -10,6 +10,23 @@ struct yk_slice yk_slice_of(const char *text)
     return (struct yk_slice){(const uint8_t *)text, strlen(text)};
 }
 
+void yk_hex_digits(char *out, const uint8_t *bytes, size_t size)
+{
+    static const char digits[] = "0123456789abcdef";
+
+    for (size_t i = 0; i < size; i++) {
+        out[2 * i] = digits[bytes[i] >> 4];
+        out[2 * i + 1] = digits[bytes[i] & 15];
+    }
+}
+
+const char *yk_hex(char *out, const uint8_t *bytes, size_t size)
+{
+    yk_hex_digits(out, bytes, size);
+    out[2 * size] = '\0';
+    return out;
+}
+
 /* The ASCII characters that an id may contain, one bit each: "-", "." and
  * digits, then letters and "_". */
 static const uint64_t id_characters[2] = {UINT64_C(0x03ff600000000000),

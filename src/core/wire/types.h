@@ -72,6 +72,11 @@ static inline bool yk_slice_equal(struct yk_slice a, struct yk_slice b)
     return a.size == b.size && (a.size == 0 || memcmp(a.data, b.data, a.size) == 0);
 }
 
+/* Writes two lower-case hex digits for each byte, without a terminator. */
+void yk_hex_digits(char *out, const uint8_t *bytes, size_t size);
+/* The same with a terminator. Returns `out`. */
+const char *yk_hex(char *out, const uint8_t *bytes, size_t size);
+
 /* A node id with a terminator; size 0 is "none". The bytes after the end are always zero, so that
  * equal ids have equal bytes. */
 struct yk_id {

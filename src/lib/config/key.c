@@ -166,16 +166,12 @@ bool yk_key_load(struct yk_auth *auth, const char *psk_file, const char *psk_fil
 
 bool yk_key_draw(char key[YK_KEY_DRAWN], struct yk_refusal *why)
 {
-    static const char digits[] = "0123456789abcdef";
     uint8_t random[YK_KEY_DRAWN / 2];
 
     if (!yk_random(random, sizeof random, why)) {
         return false;
     }
-    for (size_t i = 0; i < sizeof random; i++) {
-        key[2 * i] = digits[random[i] >> 4];
-        key[2 * i + 1] = digits[random[i] & 15];
-    }
+    yk_hex_digits(key, random, sizeof random);
     explicit_bzero(random, sizeof random);
     return true;
 }

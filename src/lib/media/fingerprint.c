@@ -7,6 +7,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "core/wire/types.h"
+
 bool yk_fingerprint_parse(char out[YK_TLS_FINGERPRINT_SIZE], const char *text)
 {
     size_t size = 0;
@@ -32,9 +34,7 @@ void yk_fingerprint_of(char out[YK_TLS_FINGERPRINT_SIZE], const unsigned char *d
 
     out[0] = '\0';
     if (SHA256(der, size, hash) != NULL) {
-        for (size_t i = 0; i < sizeof hash; i++) {
-            snprintf(out + 2 * i, sizeof "00", "%02x", hash[i]);
-        }
+        yk_hex(out, hash, sizeof hash);
     }
 }
 

@@ -123,9 +123,7 @@ bool yk_seal_notice_read(char seal[YK_SEAL_SIZE], const char *notice, const stru
 
 void yk_stream_key_format(char out[YK_STREAM_KEY_TEXT_SIZE], const struct yk_stream_key *key)
 {
-    for (size_t i = 0; i < sizeof key->bytes; i++) {
-        snprintf(out + 2 * i, 3, "%02x", key->bytes[i]);
-    }
+    yk_hex(out, key->bytes, sizeof key->bytes);
 }
 
 bool yk_stream_key_parse(struct yk_stream_key *key, const char *text)

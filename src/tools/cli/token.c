@@ -175,9 +175,10 @@ static bool check(const struct bytes *bytes, size_t count, struct yk_refusal *wh
 static void unpack_key(struct yk_token *token, const uint8_t *data, size_t size, bool packed)
 {
     token->key_size = packed ? 2 * size : size;
-    for (size_t i = 0; i < token->key_size; i++) {
-        token->key[i] =
-            packed ? (uint8_t)hex[i % 2 == 0 ? data[i / 2] >> 4 : data[i / 2] & 15] : data[i];
+    if (packed) {
+        yk_hex_digits((char *)token->key, data, size);
+    } else {
+        memcpy(token->key, data, size);
     }
 }
 

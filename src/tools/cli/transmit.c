@@ -15,14 +15,12 @@ bool yk_make_id(struct yk_id *id, const char *prefix, struct yk_refusal *why)
 {
     uint8_t random[RANDOM_BYTES];
     char text[YK_ID_MAX + 1];
-    int size = snprintf(text, sizeof text - 2 * RANDOM_BYTES, "%s-", prefix);
 
+    snprintf(text, sizeof text - 2 * RANDOM_BYTES, "%s-", prefix);
     if (!yk_random(random, sizeof random, why)) {
         return false;
     }
-    for (size_t i = 0; i < RANDOM_BYTES; i++) {
-        size += snprintf(text + size, 3, "%02x", random[i]);
-    }
+    yk_hex(text + strlen(text), random, sizeof random);
     yk_id_parse(id, yk_slice_of(text));
     return true;
 }

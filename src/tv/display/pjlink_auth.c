@@ -5,7 +5,6 @@
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/md5.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/file.h"
@@ -89,13 +88,6 @@ bool yk_pjlink_password_read(char password[YK_PJLINK_PASSWORD_MAX + 1], const ch
     return good;
 }
 
-static void write_hex(char *out, const uint8_t *bytes, size_t size)
-{
-    for (size_t i = 0; i < size; i++) {
-        snprintf(out + 2 * i, 3, "%02x", bytes[i]);
-    }
-}
-
 bool yk_pjlink_prove_md5(char proof[YK_PJLINK_PROOF_MAX], const char *challenge,
                          const char *password)
 {
@@ -108,7 +100,7 @@ bool yk_pjlink_prove_md5(char proof[YK_PJLINK_PROOF_MAX], const char *challenge,
 
     EVP_MD_CTX_free(context);
     if (good) {
-        write_hex(proof, digest, sizeof digest);
+        yk_hex(proof, digest, sizeof digest);
     }
     return good;
 }
@@ -131,8 +123,8 @@ void yk_pjlink_prove_sha256(char proof[YK_PJLINK_PROOF_MAX],
     for (size_t i = 0; i < sizeof mixed; i++) {
         mixed[i] = theirs[i] ^ ours[i];
     }
-    write_hex(challenge, mixed, sizeof mixed);
+    yk_hex(challenge, mixed, sizeof mixed);
     yk_hash((struct yk_slice[]){yk_slice_of(challenge), yk_slice_of(password)}, digest);
-    write_hex(proof, ours, YK_PJLINK_NONCE_SIZE);
-    write_hex(proof + 2 * YK_PJLINK_NONCE_SIZE, digest, sizeof digest);
+    yk_hex(proof, ours, YK_PJLINK_NONCE_SIZE);
+    yk_hex(proof + 2 * YK_PJLINK_NONCE_SIZE, digest, sizeof digest);
 }

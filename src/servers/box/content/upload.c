@@ -157,7 +157,7 @@ static bool create(struct yk_content_store *store, const char *name, json_int_t 
         return yk_box_fail(store->reply, YK_BOX_FAILED, NULL, "%s", why.text);
     }
     *upload = (struct yk_content_item){.bytes = bytes};
-    yk_box_hex(upload->id, id, sizeof id);
+    yk_hex(upload->id, id, sizeof id);
     snprintf(upload->name, sizeof upload->name, "%s", name);
     snprintf(upload->stamp, sizeof upload->stamp, "%s", stamp);
     pthread_mutex_lock(&reserving);

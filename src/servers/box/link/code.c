@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/typed_code.h"
+#include "core/wire/types.h"
 
 static const char alphabet[] = YK_CODE_ALPHABET;
 static const char hex_digits[] = "0123456789abcdef";
@@ -66,15 +67,6 @@ const char *yk_box_code_format(char out[YK_BOX_CODE_TEXT_SIZE], const struct yk_
     return out;
 }
 
-void yk_box_hex(char *out, const uint8_t *bytes, size_t size)
-{
-    for (size_t i = 0; i < size; i++) {
-        out[2 * i] = hex_digits[bytes[i] >> 4];
-        out[2 * i + 1] = hex_digits[bytes[i] & 15];
-    }
-    out[2 * size] = '\0';
-}
-
 bool yk_box_key_make(struct yk_box_key *key, struct yk_refusal *why)
 {
     uint8_t bytes[YK_BOX_KEY_BYTES];
@@ -82,7 +74,7 @@ bool yk_box_key_make(struct yk_box_key *key, struct yk_refusal *why)
     if (!yk_random(bytes, sizeof bytes, why)) {
         return false;
     }
-    yk_box_hex(key->hex, bytes, sizeof bytes);
+    yk_hex(key->hex, bytes, sizeof bytes);
     explicit_bzero(bytes, sizeof bytes);
     return true;
 }
@@ -97,7 +89,7 @@ bool yk_box_key_derive(struct yk_box_key *key, const struct yk_box_key *secret, 
              NULL) == NULL) {
         return yk_refuse(why, YK_EXIT_INTERNAL, "%s: OpenSSL failed to derive the box key", id);
     }
-    yk_box_hex(key->hex, bytes, sizeof bytes);
+    yk_hex(key->hex, bytes, sizeof bytes);
     explicit_bzero(bytes, sizeof bytes);
     return true;
 }

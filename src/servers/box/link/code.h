@@ -43,6 +43,3 @@ bool yk_box_key_is_valid(const char *text);
 
 /* Compares a code or key in constant time. An empty `secret` matches nothing. */
 bool yk_box_proof_matches(const char *proof, const char *secret);
-
-/* Writes 2 * `size` lower-case digits and a terminator. */
-void yk_box_hex(char *out, const uint8_t *bytes, size_t size);

@@ -58,7 +58,7 @@ bool yk_box_secret_from_code(struct yk_box_secret *secret, const struct yk_box_c
         return false;
     }
     *secret = (struct yk_box_secret){.identity = CODE_IDENTITY};
-    yk_box_hex(secret->identity + strlen(CODE_IDENTITY), salt, sizeof salt);
+    yk_hex(secret->identity + strlen(CODE_IDENTITY), salt, sizeof salt);
     return stretch(secret->psk, code, salt) ||
            yk_refuse(why, YK_EXIT_NOT_YET, "code: scrypt failed; free 32 MiB of memory");
 }

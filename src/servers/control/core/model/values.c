@@ -55,15 +55,6 @@ json_int_t yk_checksum(json_int_t before, struct yk_slice bytes)
     return (json_int_t)(yk_hash_add((uint64_t)before + 1, bytes) >> 1 | 1);
 }
 
-const char *yk_hex(char *out, const uint8_t *bytes, size_t size)
-{
-    for (size_t i = 0; i < 2 * size; i++) {
-        out[i] = "0123456789abcdef"[bytes[i / 2] >> (i % 2 == 0 ? 4 : 0) & 15];
-    }
-    out[2 * size] = 0;
-    return out;
-}
-
 json_t *yk_text_value(const char *text)
 {
     size_t size = text != NULL ? strlen(text) : 0, valid = 0, next;

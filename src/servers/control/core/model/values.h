@@ -20,8 +20,6 @@ json_int_t yk_count_from(const char *text);
 bool yk_text_is(const char *a, const char *b);
 /* A checksum above 0 of `bytes`, after those whose checksum was `before`. */
 json_int_t yk_checksum(json_int_t before, struct yk_slice bytes);
-/* Writes two hex digits for each byte and a zero, and returns `out`. */
-const char *yk_hex(char *out, const uint8_t *bytes, size_t size);
 
 /* A new string of the valid UTF-8 at the start of `text`; null for "". */
 json_t *yk_text_value(const char *text);
