@@ -18,8 +18,7 @@
   let timer = 0;
 
   const isSwitch = (row) => ["switch", "salvo", "undo"].includes(row.what);
-  const isFailure = (line) => !["saved", "active", "skipped"].includes(line.outcome) || line.verdict || line.caution || line.off || line.unconfirmed;
-  const hasFailed = (row) => row.past_lock || row.failed || row.what === "schedule" || (isSwitch(row) && row.lines.some(isFailure));
+  const hasFailed = (row) => row.past_lock || row.failed || row.what === "schedule" || row.lines.some((line) => line.failed);
   const canGoBack = (row) => !row.takeover && row.lines.some((line) => SENT.includes(line.outcome) && !line.follower &&
     (isSettingResult(line) ? isChange(line) : line.source !== line.before || !isSameTile(line.tile, line.before_tile)));
   // A wall's name also stands for its screens when they are split.

@@ -90,6 +90,26 @@ START_TEST(a_search_reveals_nothing_of_other_rooms)
 }
 END_TEST
 
+START_TEST(the_lines_that_the_filter_finds_are_marked_as_failed)
+{
+    static const char *const calls[] = {"root GET /log", "anna GET /log"};
+
+    trace_open();
+    CALL("marc PUT /locks {'screens':['tv-2']}", "ok");
+    bar_wait(
+        bar_call("anna POST /switch {'screens':['tv-1','tv-2'],'source':'sat','partial':true}"));
+    bar_pass(5 * YK_SECOND);
+    for (size_t i = 0; i < sizeof calls / sizeof *calls; i++) {
+        const json_t *rows = trace_get(calls[i], "rows");
+
+        ck_assert_str_eq(trace_members(json_object_get(json_array_get(rows, 0), "lines"), "failed"),
+                         "- true");
+        ck_assert_str_eq(trace_members(json_object_get(json_array_get(rows, 1), "lines"), "failed"),
+                         "-");
+    }
+}
+END_TEST
+
 START_TEST(invalid_and_overlong_searches_are_refused)
 {
     trace_open();
@@ -151,6 +171,7 @@ int main(void)
                                   current_names_and_displayed_words_are_found,
                                   terms_are_folded_text_and_not_patterns_or_json,
                                   a_search_reveals_nothing_of_other_rooms,
+                                  the_lines_that_the_filter_finds_are_marked_as_failed,
                                   invalid_and_overlong_searches_are_refused,
                                   settings_and_channels_are_found_as_they_are_shown,
                                   a_switch_without_a_picture_stays_a_failure,

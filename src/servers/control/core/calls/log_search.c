@@ -325,25 +325,15 @@ static void scan_screens(struct search *search, const json_t *ids)
     }
 }
 
-/* Returns whether the line was saved, but may have given no picture. */
-static bool scan_warnings(struct search *search, const json_t *line)
+static void scan_warnings(struct search *search, const json_t *line)
 {
-    const char *warnings[] = {yk_text_of(json_object_get(line, "verdict"), "label"),
-                              yk_text_of(json_object_get(line, "caution"), "label"),
-                              yk_text_of(line, "off") != NULL ? "the TV is off" : NULL,
-                              yk_flag_of(line, "unconfirmed") ? "not confirmed by the device"
-                                                              : NULL};
-    bool has_any = false;
-
-    for (size_t i = 0; i < sizeof warnings / sizeof *warnings; i++) {
-        scan(search, warnings[i]);
-        has_any |= warnings[i] != NULL;
-    }
-    return has_any;
+    scan(search, yk_text_of(json_object_get(line, "verdict"), "label"));
+    scan(search, yk_text_of(json_object_get(line, "caution"), "label"));
+    scan(search, yk_text_of(line, "off") != NULL ? "the TV is off" : NULL);
+    scan(search, yk_flag_of(line, "unconfirmed") ? "not confirmed by the device" : NULL);
 }
 
-/* Returns whether the line is a switch that failed. */
-static bool scan_line(struct search *search, const json_t *line)
+static void scan_line(struct search *search, const json_t *line)
 {
     const char *source = yk_text_of(line, "source");
     const char *outcome = yk_text_of(line, "outcome");
@@ -351,7 +341,7 @@ static bool scan_line(struct search *search, const json_t *line)
     scan_device(search, yk_text_of(line, "screen"));
     if (json_object_get(line, "source") == NULL) { /* a lock */
         scan(search, yk_text_of(line, "text"));
-        return false;
+        return;
     }
     if (json_object_get(line, "set") != NULL) {
         scan_settings(search, json_object_get(line, "set"));
@@ -362,9 +352,7 @@ static bool scan_line(struct search *search, const json_t *line)
         scan(search, source == NULL ? "no source" : NULL);
         scan(search, json_object_get(line, "tile") != NULL ? "video wall" : NULL);
     }
-    return scan_warnings(search, line) ||
-           (!yk_text_is(outcome, "saved") && !yk_text_is(outcome, "active") &&
-            !yk_text_is(outcome, "skipped"));
+    scan_warnings(search, line);
 }
 
 /* Returns whether the account sees one of the devices. */
@@ -415,7 +403,8 @@ bool yk_log_filter_matches(json_t *filter, const json_t *row)
 
         if (!is_hidden(&search, yk_text_of(line, "screen"))) {
             is_visible = true;
-            has_failed = scan_line(&search, line) || has_failed;
+            has_failed |= yk_line_has_failed(line);
+            scan_line(&search, line);
         }
     }
     if (!is_visible || (yk_flag_of(filter, "failed") && !has_failed)) {

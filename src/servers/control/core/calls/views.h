@@ -11,6 +11,8 @@ json_t *yk_view_gone(const char *table, const char *key);
 json_t *yk_view_keys(struct yk_control *control, const char *table);
 /* Returns a new row of the log with the lines for this account; NULL: it has none. */
 json_t *yk_view_row(const struct yk_rights *rights, json_t *row);
+/* True for a line of a switch that was not saved, or may have given no picture. */
+bool yk_line_has_failed(const json_t *line);
 /* Returns the new list of what this account should know. */
 json_t *yk_view_notes(const struct yk_rights *rights);
 #define YK_NOTE_ALERTS "alerts"       /* why alerts are not delivered */
