@@ -163,21 +163,6 @@ function freeScheduleName(stem, taken) {
 // ---- the dialog
 
 /**
- * When the schedule next changes a screen, which `next_local` does not say after a delay or a skip.
- * Undefined if no run is planned, or the next one is skipped on all screens.
- * @param {Schedule} schedule
- * @returns {string | undefined}
- */
-function nextRunLocal({ id, next_local: next, deferred }) {
-  /** @param {UpcomingRun} run */
-  const isNext = (run) => run.schedule === id && run.due_local === next;
-  const isOnTime =
-    !deferred.some(isNext) || model.upcoming.runs.filter(isNext).some(({ status }) => status === "on-time");
-  const delayed = deferred.filter(({ status, waits }) => status === "delayed" && !waits);
-  return [isOnTime && next, ...delayed.map((run) => run.time_local)].filter(Boolean).sort()[0];
-}
-
-/**
  * What is wrong with the schedule, and how it has run.
  * @param {Schedule | undefined} schedule
  * @param {WeekRun} [run] the one that was pressed
@@ -185,7 +170,7 @@ function nextRunLocal({ id, next_local: next, deferred }) {
  */
 function scheduleFacts(schedule, run) {
   const { problem, last, deferred = [] } = schedule ?? {};
-  const next = schedule && nextRunLocal(schedule);
+  const next = schedule?.next_change_local;
   const warning = noticeBox();
   const facts = make("dl", "schedule-facts");
   /** @type {(title: string, local: string, text: string) => void} */
@@ -254,7 +239,7 @@ async function saveSchedule(old, name, send) {
       skips.length > 0 && `A run is skipped on ${fewText(skips)}. To restore it, edit the exception date.`;
     say("Saved with a warning", [conflicts, skipText].filter(Boolean).join("\n"), "waiting");
   } else if (!answer.error) {
-    const next = nextRunLocal(answer);
+    const next = answer.next_change_local;
     const noRun = answer.next_local ? "the next run is skipped" : "no run is planned";
     say("Saved", `${nameText(name)}: ${next ? "next run on " + localTimeText(next) : noRun}.`, "good");
   }

@@ -4,7 +4,7 @@
 /**
  * @typedef {{id: string, name: string, title: string, salvo: string, enabled: boolean, days: string[] | null, date: string | null, times: string[],
  *   night_until: string | null, except: string[], added: boolean, conflicts: {text: string, time_local: string}[], deferred: UpcomingRun[],
- *   exception_dates: Record<string, {name: string, times: string[]}>, may_edit: boolean, next_local: string | null, conflicts_pending?: boolean,
+ *   exception_dates: Record<string, {name: string, times: string[]}>, may_edit: boolean, next_local: string | null, next_change_local: string | null, conflicts_pending?: boolean,
  *   problem: string | null, last: {due_local: string, result: string, text: string, incomplete?: boolean} | null}} Schedule
  * @typedef {{schedule: string, title: string, salvo: string | null, due_local: string, time_local: string, minute: number, until: number | null,
  *   status: string, text: string | null, exception: string | null, partly_deferred: boolean, count?: {done: number, total: number}}} WeekRun

@@ -101,6 +101,26 @@ START_TEST(staff_delay_their_own_screens_and_the_others_run_on_time)
 }
 END_TEST
 
+#define NEXT_CHANGE(wanted) \
+    ck_assert_pstr_eq(json_string_value(SCHEDULE("close", "next_change_local")), wanted)
+
+START_TEST(a_schedule_says_when_it_next_changes_a_screen)
+{
+    open_two_rooms();
+    NEXT_CHANGE("2027-01-16 01:00");
+    DOES("sam POST /schedules/close/delay {'minutes':30}", "tv-1 tv-2");
+    NEXT_CHANGE("2027-01-16 01:00");
+    DOES("tom POST /schedules/close/skip {}", "tv-10");
+    NEXT_CHANGE("2027-01-16 01:30");
+    trace_reach("2027-01-16T01:10Z");
+    NEXT_CHANGE("2027-01-16 01:30");
+    trace_reach("2027-01-16T01:31Z");
+    NEXT_CHANGE("2027-01-17 01:00");
+    DOES("marc POST /schedules/close/skip {}", "tv-1 tv-2 tv-10");
+    NEXT_CHANGE(nullptr);
+}
+END_TEST
+
 /* A repair lets each schedule count from its own time, here 01:40. */
 START_TEST(a_delayed_part_does_not_hide_that_a_crash_has_cut_the_run_off)
 {
@@ -457,6 +477,7 @@ int main(void)
 {
     const TTest *const tests[] = {a_run_in_the_night_belongs_to_the_day_before,
                                   staff_delay_their_own_screens_and_the_others_run_on_time,
+                                  a_schedule_says_when_it_next_changes_a_screen,
                                   a_delayed_part_does_not_hide_that_a_crash_has_cut_the_run_off,
                                   a_delayed_part_does_not_hide_a_room_that_the_owner_lacked_on_time,
                                   after_a_repair_only_the_delays_that_have_not_ended_run,

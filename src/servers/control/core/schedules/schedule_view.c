@@ -41,12 +41,11 @@ json_t *yk_schedule_view(const struct yk_rights *rights, const char *name)
     json_t *conflicts = yk_conflicts_view(rights, name);
 
     json_object_update_new(
-        view,
-        json_pack("{s:s?, s:o, s:o, s:o*, s:o}", "night_until", yk_text_of(record, "night_until"),
-                  "except", except != NULL ? json_incref(except) : json_array(), "conflicts",
-                  conflicts != nullptr ? conflicts : json_array(), "conflicts_pending",
-                  conflicts == nullptr ? json_true() : nullptr, "deferred",
-                  yk_upcoming_deferred(rights, name)));
+        view, json_pack("{s:s?, s:o, s:o, s:o*}", "night_until", yk_text_of(record, "night_until"),
+                        "except", except != NULL ? json_incref(except) : json_array(), "conflicts",
+                        conflicts != nullptr ? conflicts : json_array(), "conflicts_pending",
+                        conflicts == nullptr ? json_true() : nullptr));
+    yk_upcoming_add_deferred(view, rights, name);
     json_object_set_new(view, YK_EXCEPTION_DATES,
                         dates != NULL ? json_incref(dates) : json_object());
     json_object_set_new(view, "added", json_boolean(yk_flag_of(record, "added")));

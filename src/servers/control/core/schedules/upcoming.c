@@ -301,7 +301,7 @@ json_t *yk_upcoming_view(const struct yk_rights *rights)
                      view_missed_channels(rights));
 }
 
-json_t *yk_upcoming_deferred(const struct yk_rights *rights, const char *name)
+void yk_upcoming_add_deferred(json_t *view, const struct yk_rights *rights, const char *name)
 {
     struct yk_control *control = rights->control;
     struct yk_timetable_entry *entry = yk_scheduler_entry(control, name);
@@ -310,10 +310,17 @@ json_t *yk_upcoming_deferred(const struct yk_rights *rights, const char *name)
     if (yk_deferrals_of(control, entry->serial) != NULL) {
         add_schedule(runs, rights, yk_occurrence_next(control, entry, 0));
     }
+    json_object_set(view, "next_change_local",
+                    json_array_size(runs) > 0 ? json_null() : json_object_get(view, "next_local"));
     for (size_t i = json_array_size(runs); i > 0; i--) {
-        if (yk_text_is(yk_text_of(json_array_get(runs, i - 1), "status"), "on-time")) {
+        const json_t *run = json_array_get(runs, i - 1);
+
+        if (!yk_text_is(yk_text_of(run, "status"), "skipped") && !yk_flag_of(run, "waits")) {
+            json_object_set(view, "next_change_local", json_object_get(run, "time_local"));
+        }
+        if (yk_text_is(yk_text_of(run, "status"), "on-time")) {
             json_array_remove(runs, i - 1);
         }
     }
-    return runs;
+    json_object_set_new(view, "deferred", runs);
 }

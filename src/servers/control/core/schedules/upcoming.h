@@ -25,5 +25,5 @@ json_t *yk_occurrence_screens(const struct yk_rights *rights, struct yk_occurren
 /* Returns a new object with `runs`, earliest first: the next few, and all that were deferred. Its
  * `last` is the latest run within the catch-up window. */
 json_t *yk_upcoming_view(const struct yk_rights *rights);
-/* Returns a new list of the deferred runs of one schedule. */
-json_t *yk_upcoming_deferred(const struct yk_rights *rights, const char *name);
+/* Adds `deferred` and `next_change_local` to the view of a schedule, which has `next_local`. */
+void yk_upcoming_add_deferred(json_t *view, const struct yk_rights *rights, const char *name);
