@@ -96,34 +96,41 @@ const boxAppliances = (() => {
   const isNewSource = ({ appliance, role }) => role.value === "source" && !appliance.added && !appliance.listed;
 
   /**
-   * A box knows no rooms, and would refuse a name that screens in other rooms have. The server gives it after the import.
-   * @type {(row: ReviewRow, rows: ReviewRow[]) => boolean}
+   * A box knows no rooms, and would refuse a name that screens in other rooms have. The server says which those are,
+   * and gives them after the import.
+   * @type {(rows: ReviewRow[]) => Promise<FormAnswer & {namedLater?: ReviewRow[]}>}
    */
-  function isNamedLater(row, rows) {
-    const placeOf = (/** @type {ReviewRow} */ { name, room }) => ({ name: name.value.trim(), room: room.value.trim() });
-    const own = placeOf(row);
-    const receivers = rows.filter((other) => other !== row && other.role.value === "screen");
-    const others = [...screenList(), ...receivers.map(placeOf)];
-    const rooms = others.filter(({ name }) => name === own.name).map(({ room }) => foldName(room ?? ""));
-    const isNewInRoom = row.role.value === "screen" && !row.appliance.added && own.room !== "";
-    return isNewInRoom && own.name !== "" && rooms.length > 0 && !rooms.includes(foldName(own.room));
+  async function checkNames(rows) {
+    const named = rows.filter(
+      ({ appliance, role, name }) => role.value === "screen" && !appliance.added && name.value.trim(),
+    );
+    const devices = named.map(({ appliance: { id }, name, room }) => ({
+      id,
+      role: "screen",
+      name: name.value,
+      room: room.value.trim() || null,
+    }));
+    const { problems = [], shared_names: shared = [] } = await api("PUT", "/devices", { devices, dry: true });
+    const problem = problems.find((/** @type {{member: string}} */ { member }) => member === "name");
+    return problem
+      ? { ...pageError(problem.text), field: named[problem.index].name.dataset.member }
+      : { namedLater: named.filter(({ name }) => shared.includes(name.value.trim())) };
   }
 
   /** @type {(rows: ReviewRow[], ids: string[], namedLater: ReviewRow[], availability: Availability) => Promise<FormAnswer>} */
   async function assignPlaces(rows, ids, namedLater, availability) {
     const devices = rows
-      .map(({ room, role }, index) => ({
+      .map(({ name, room, role }, index) => ({
         id: ids[index],
         role: "screen",
-        room: role.value === "screen" && room.value.trim(),
+        room: (role.value === "screen" && room.value.trim()) || null,
+        name: namedLater.includes(rows[index]) ? name.value : null,
       }))
-      .filter(({ room }) => room);
+      .filter(({ name, room }) => name || room);
     const answers = [devices.length > 0 ? await api("PUT", "/devices", { devices }) : {}];
     for (const [index, row] of rows.entries()) {
       const screen = model.screens.get(ids[index]);
-      if (namedLater.includes(row)) {
-        answers.push(await api("PUT", pathOf("screens", ids[index]), { name: row.name.value.trim() }));
-      } else if (screen?.room && !row.room.value.trim()) {
+      if (screen?.room && !row.room.value.trim()) {
         answers.push(await moveScreen(screen, null));
       }
     }
@@ -133,7 +140,10 @@ const boxAppliances = (() => {
 
   /** @type {(box: string, rows: ReviewRow[], isForced: boolean, availability: Availability) => Promise<FormAnswer>} */
   async function importRows(box, rows, isForced, availability) {
-    const namedLater = rows.filter((row) => isNamedLater(row, rows));
+    const { namedLater, ...failure } = await checkNames(rows);
+    if (!namedLater) {
+      return failure;
+    }
     const appliances = rows.map(({ appliance: { id, host, mac, added, name: known }, name, role, channel }, index) => ({
       id,
       host,

@@ -1,6 +1,7 @@
 /* Appliances in control: what they can decode, when they are unplugged, their replacement, and
  * the call that an import makes. */
 #include "control/core/matrix.h"
+#include "control/core/model/devices.h"
 #include "unit/control_trace.h"
 
 #define CHANNEL(number) "{\"channel\":" #number ",\"group\":\"239.92.0." #number "\"}"
@@ -414,6 +415,34 @@ START_TEST(an_import_lists_all_problems_and_changes_nothing)
 }
 END_TEST
 
+START_TEST(a_list_of_devices_gives_names_that_only_other_rooms_may_share)
+{
+    open_rack();
+    bar_node("patio")->traits.can |= YK_SETTING_BIT(YK_SETTING_NAME);
+    bar_power("patio", true);
+    bar_pass(15 * YK_SECOND);
+    CALL(DEVICES(SCREEN("tv-1", "'room':'Bar','name':'TV'")), "ok");
+    CALL(DEVICES(SCREEN("new", "'room':'bar','name':'TV'")), "400 syntax");
+    CALL(DEVICES(SCREEN("new", "'name':'*'")), "400 syntax");
+    CALL(DEVICES(SCREEN("a", "'room':'Deck','name':'Big'") "," SCREEN(
+             "b", "'room':'deck','name':'big'")),
+         "400 syntax");
+
+#define THREE                                    \
+    SCREEN("patio", "'room':'Deck','name':'TV'") \
+    "," SCREEN("a", "'room':'Hall','name':'Big'") "," SCREEN("b", "'room':'Deck','name':'Big'")
+    ck_assert_str_eq(trace_members(trace_get("root PUT /devices {'dry':true,'devices':[" THREE "]}",
+                                             "shared_names"),
+                                   nullptr),
+                     "TV Big");
+    CALL(DEVICES(THREE), "ok");
+    ck_assert_str_eq(json_string_value(trace_get("root GET /screens/b", "name")), "Big");
+    ck_assert_int_eq(json_integer_value(trace_get(DEVICES(THREE), "changed")), 0);
+    bar_pass(5 * YK_SECOND);
+    ck_assert_str_eq(yk_device_find(bar.control, "patio")->announced_name, "TV");
+}
+END_TEST
+
 START_TEST(a_device_that_is_in_use_is_no_spare)
 {
     open_rack();
@@ -481,6 +510,7 @@ int main(void)
         a_stream_learns_of_a_new_spare,
         an_import_sets_rooms_and_numbers_and_can_be_repeated,
         an_import_lists_all_problems_and_changes_nothing,
+        a_list_of_devices_gives_names_that_only_other_rooms_may_share,
         a_device_that_is_in_use_is_no_spare,
         an_adopted_receiver_is_a_spare_only_for_a_screen_in_a_room,
         a_switch_names_a_fault_of_the_screen_itself,

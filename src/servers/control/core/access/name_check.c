@@ -69,7 +69,7 @@ static bool may_share(const struct yk_device *device, const struct yk_device *ot
                       const char *name)
 {
     return device->role == YK_ROLE_CONSUMER && device->room != other->room &&
-           yk_text_is(name, yk_device_name(other));
+           !yk_text_is(device->room, other->room) && yk_text_is(name, yk_device_name(other));
 }
 
 /* A device that the call replaces does not count: its successor takes over the name. */
@@ -80,7 +80,8 @@ static bool check_holders(struct yk_call *call, const struct yk_device *device, 
         const char *id = json_string_value(json_array_get(ids, i));
         const struct yk_device *other = yk_device_find(call->control, id);
 
-        if (other != device && other->role == device->role && !may_share(device, other, name) &&
+        if (!yk_text_is(id, yk_device_id(device)) && other->role == device->role &&
+            !may_share(device, other, name) &&
             json_object_get(json_object_get(call->changes, "devices"), id) != json_null()) {
             return yk_call_refuse(yk_call_about(call, "name"), YK_ERROR_TWICE,
                                   "the name %s is already in use by %s %s (%s); choose another",
