@@ -23,7 +23,7 @@ static bool check_driver(struct yk_walk *walk)
         yk_plain(text, sizeof text, own.evidence);
         return yk_walk_ok(walk, "driver", "active%s%s", text[0] != '\0' ? ": " : "", text);
     }
-    yk_trouble_describe(&trouble, facts->site, walk->consumer, verdict, facts->now, true);
+    yk_trouble_describe(&trouble, facts->site, walk->consumer, verdict, facts->now);
     if (facts->retry_ms >= 0) {
         snprintf(retry, sizeof retry, "; retrying in %s",
                  yk_duration(in, yk_time_of_ms((uint64_t)facts->retry_ms)));

@@ -432,7 +432,7 @@ static void describe(const struct writer *writer, const struct yk_peer *peer)
     }
 }
 
-/* `holder` is NULL if it is not to be named. */
+/* `holder` is NULL if it is not known. */
 static void describe_awaited_disk(const struct writer *writer, const struct yk_peer *holder)
 {
     char label[YK_LABEL_MAX];
@@ -447,15 +447,14 @@ static void describe_awaited_disk(const struct writer *writer, const struct yk_p
 
 bool yk_trouble_describe(struct yk_trouble *trouble, const struct yk_site *site,
                          const struct yk_peer *peer, const struct yk_node_verdict *verdict,
-                         yk_time now, bool names_holder)
+                         yk_time now)
 {
     const struct writer writer = {trouble, site, verdict, now};
     bool awaits_disk = verdict->fault == YK_FAULT_USB_DISK_BUSY && !yk_usb_keeps_disk(peer);
     bool may_be_held = awaits_disk || verdict->fault == YK_FAULT_USB_IN_USE ||
                        verdict->fault == YK_FAULT_USB_FAILED;
-    const struct yk_peer *holder = names_holder && may_be_held && !verdict->is_inherited
-                                       ? yk_usb_holder(&site->peers, peer)
-                                       : NULL;
+    const struct yk_peer *holder =
+        may_be_held && !verdict->is_inherited ? yk_usb_holder(&site->peers, peer) : NULL;
     char label[YK_LABEL_MAX];
 
     if (verdict->fault == YK_FAULT_NONE) {
@@ -516,7 +515,7 @@ bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer
 {
     struct yk_trouble trouble = {0};
 
-    if (!yk_trouble_describe(&trouble, site, peer, verdict, now, true)) {
+    if (!yk_trouble_describe(&trouble, site, peer, verdict, now)) {
         return false;
     }
     memcpy(out, trouble.text, strlen(trouble.text) + 1);

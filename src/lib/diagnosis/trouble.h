@@ -40,11 +40,10 @@ bool yk_trouble_of(char *out, const struct yk_site *site, const struct yk_peer *
 /* The same, for a caller that already has the verdict. */
 bool yk_verdict_text(char *out, const struct yk_site *site, const struct yk_peer *peer,
                      const struct yk_node_verdict *verdict, yk_time now);
-/* The same with its parts, into an empty `trouble`. It names another port that holds the node's USB
- * source only with `names_holder`. */
+/* The same with its parts, into an empty `trouble`. */
 bool yk_trouble_describe(struct yk_trouble *trouble, const struct yk_site *site,
                          const struct yk_peer *peer, const struct yk_node_verdict *verdict,
-                         yk_time now, bool names_holder);
+                         yk_time now);
 /* The fault table's cause and remedy for a live node, which name no other node but its source. A
  * source's own report is added to the cause. */
 void yk_trouble_describe_generally(struct yk_trouble *trouble, const struct yk_peer *peer,

@@ -128,7 +128,7 @@ static void add_fault(char *out, const struct yk_site *site, const struct yk_his
         /* The screen's own text suspects a source that may be well. */
         snprintf(cause, sizeof cause, "it does not hear %s",
                  yk_label(label, &site->peers, &entry->peer->pairing.producer));
-    } else if (!yk_trouble_describe(&trouble, site, entry->peer, verdict, entry->now, true)) {
+    } else if (!yk_trouble_describe(&trouble, site, entry->peer, verdict, entry->now)) {
         add_fallback(out, site, entry);
         return;
     } else if (entry->is_meanwhile && trouble.is_silent) { /* its text would date the loss */

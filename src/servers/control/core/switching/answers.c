@@ -255,10 +255,8 @@ static void note_state(struct yk_control *control, struct yk_device *screen,
         struct yk_node_verdict verdict = yk_verdict_of(&control->observer.site.peers, peer);
 
         if (!yk_is_awaited(control, &verdict.node)) {
-            /* Accounts of any room may read the log. */
             yk_control_locate(control, &verdict);
-            yk_trouble_describe(&trouble, &control->observer.site, peer, &verdict, control->now,
-                                false);
+            yk_trouble_describe(&trouble, &control->observer.site, peer, &verdict, control->now);
         }
         yk_switch_decide(screen->sent, result, NULL, yk_text_value(trouble.text));
     }
