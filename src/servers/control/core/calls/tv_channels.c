@@ -28,8 +28,8 @@ static bool check_last_is_new(struct yk_call *call, const json_t *kept)
 
     for (size_t i = 0; i < last; i++) {
         if (yk_text_is(yk_text_of(json_array_get(kept, i), "channel"), channel)) {
-            return yk_call_refuse(call, YK_ERROR_SYNTAX,
-                                  "favourites: channel %s is listed twice; remove one", channel);
+            return yk_call_refuse_field(call, YK_ERROR_SYNTAX, "favourites",
+                                        "channel %s is listed twice; remove one", channel);
         }
     }
     return true;
