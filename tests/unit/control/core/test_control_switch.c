@@ -274,6 +274,26 @@ START_TEST(a_foreign_switch_supersedes_and_is_logged_with_its_sender)
 }
 END_TEST
 
+/* The one sender that the rig lets a test name is an account. */
+START_TEST(a_superseded_switch_names_no_node_or_desk)
+{
+    static const char *const senders[] = {"patio", "desk-a-0123456789abcdef"};
+
+    trace_open();
+    bar_node("tv-1")->is_deaf = true;
+    for (size_t i = 0; i < sizeof senders / sizeof *senders; i++) {
+        bar_wait(bar_call("root PUT /accounts/%s {'role':'staff'}", senders[i]));
+
+        uint64_t ticket = bar_call(SWITCH("anna", "tv-1", "sat"));
+
+        bar_wait(bar_call(SWITCH("%s", "tv-1", "news"), senders[i]));
+        ck_assert_str_eq(
+            yk_text_of(json_array_get(json_object_get(bar_wait(ticket), "results"), 0), "text"),
+            "overridden by a later switch from somebody");
+    }
+}
+END_TEST
+
 START_TEST(a_follower_goes_after_its_leader_and_needs_no_right)
 {
     open_desk();
@@ -463,6 +483,7 @@ int main(void)
         a_screen_that_has_lost_its_state_is_believed,
         a_version_that_was_guessed_is_written_again,
         a_foreign_switch_supersedes_and_is_logged_with_its_sender,
+        a_superseded_switch_names_no_node_or_desk,
         a_follower_goes_after_its_leader_and_needs_no_right,
         a_follower_stays_until_its_leader_has_acknowledged,
         a_follower_follows_foreign_switches_also_from_before_the_start,
