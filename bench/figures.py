@@ -7,6 +7,7 @@ import platform
 import re
 import statistics
 import subprocess
+import time
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 BUILD = (ROOT / os.environ.get("BUILD", "build")).resolve()
@@ -45,8 +46,17 @@ def total(pids: list[int], name: str, pattern: str) -> int:
     return found
 
 
+def process_cpu_s(pid: int) -> float:
+    """CPU time of a whole process, including the threads that have ended."""
+    return time.clock_gettime((~pid << 3) | 2)  # CPUCLOCK_SCHED of another process, as in clock_getcpuclockid(3)
+
+
 def cpu_s(pids: list[int]) -> float:
-    return total(pids, "task/*/schedstat", r"^(\d+)") / 1e9
+    used = 0.0
+    for pid in pids:
+        with contextlib.suppress(OSError):  # it has ended
+            used += process_cpu_s(pid)
+    return used
 
 
 class Samples:

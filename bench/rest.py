@@ -9,6 +9,7 @@ import time
 import agent
 import case
 from figures import BUILD, ROOT, WORK, Samples, say
+from figures import process_cpu_s as cpu_s
 from lab import Lab, wait_for
 from page_servers import family
 from timing import spawn
@@ -20,11 +21,6 @@ import history as releases  # noqa: E402
 KINDS = ("agent", "snooper", "bare")
 ANN_INTERVAL_S = 2.0
 WINDOW_S = 4.0  # two rounds of announcements
-
-
-def cpu_s(pid):
-    """CPU time of a whole process, by the nanosecond."""
-    return time.clock_gettime((~pid << 3) | 2)  # CPUCLOCK_SCHED of another process, as in clock_getcpuclockid(3)
 
 
 def cpu_with_children_s(parents: list[int], seconds: float) -> list[float]:
