@@ -42,14 +42,17 @@ def _pid(packet: bytes) -> int:
 
 
 class Tap:
-    def __init__(self, host: Host, group: str) -> None:
+    def __init__(self, host: Host, group: str, port: int = screen.PORT) -> None:
         self.datagrams: list[Datagram] = []
         self.key: StreamKey | None = None
-        self._socket: socket.socket = screen.join(host, group)
+        self._socket: socket.socket = screen.join(host, group, port)
         self._socket.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 64 << 20)
         self._socket.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMPNS, 1)
         self._socket.setblocking(False)
-        host.lab.on_close(self._socket.close)
+        host.lab.on_close(self.close)
+
+    def close(self) -> None:
+        self._socket.close()
 
     def read(self) -> None:
         """Call this often: the kernel's times are wall-clock times, and that clock may be set."""
