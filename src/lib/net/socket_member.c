@@ -22,7 +22,7 @@ constexpr yk_time HURRIED_PERIOD = 5 * YK_SECOND;
 static_assert(YK_REFRESH_PERIOD % HURRIED_PERIOD == 0, "a hurried program keeps the others' time");
 
 /* A guest receives the group while any socket of the host is a member. */
-static void hear_as_guest(const struct yk_socket *socket_, bool is_guest)
+static void receive_as_guest(const struct yk_socket *socket_, bool is_guest)
 {
     const int value = is_guest;
 
@@ -71,7 +71,7 @@ void yk_socket_leave(struct yk_socket *socket_)
     if (socket_->joined_ifindex != 0) {
         /* Fails when the interface is gone; the membership is then gone too. */
         setsockopt(socket_->fd, IPPROTO_IP, IP_DROP_MEMBERSHIP, &request, sizeof request);
-        hear_as_guest(socket_, false);
+        receive_as_guest(socket_, false);
         socket_->joined_ifindex = 0;
         socket_->refresh.stage = YK_REFRESH_AHEAD;
         socket_->unechoed = 0;
@@ -114,7 +114,7 @@ static void advance_refresh(struct yk_socket *socket_, bool is_due)
     if (*stage == YK_REFRESH_AHEAD && is_due) {
         /* Known beforehand, this leaves no time between the drop and the join. */
         is_last = kernel_entry(socket_).members == 1;
-        hear_as_guest(socket_, true);
+        receive_as_guest(socket_, true);
         /* Fails when the interface is gone; joining then fails too. */
         setsockopt(socket_->fd, IPPROTO_IP, IP_DROP_MEMBERSHIP, &request, sizeof request);
         *stage = YK_REFRESH_GUEST;
@@ -123,7 +123,7 @@ static void advance_refresh(struct yk_socket *socket_, bool is_due)
         if (setsockopt(socket_->fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &request, sizeof request) != 0) {
             yk_socket_leave(socket_);
         }
-        hear_as_guest(socket_, false);
+        receive_as_guest(socket_, false);
         *stage = YK_REFRESH_DONE;
     }
     if (!is_due) {

@@ -5,7 +5,7 @@
 #include "control/core/model/holds.h"
 #include "control/core/switching/switching.h"
 
-static bool check_may_take_over(struct yk_call *call)
+static bool check_rights(struct yk_call *call)
 {
     if (!yk_text_is(yk_text_of(call->who, "surface"), "line")) {
         return yk_call_check_rank(call, YK_RANK_OPERATOR);
@@ -53,7 +53,7 @@ void yk_post_preset_run(struct yk_call *call)
                         yk_is_taking_over(call->control, call->name));
 
     if (is_takeover) {
-        if (check_may_take_over(call)) {
+        if (check_rights(call)) {
             run_takeover(call);
         }
     } else if (yk_call_check_rank(call, YK_RANK_STAFF) && yk_check_record(call)) {
