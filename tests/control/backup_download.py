@@ -1,22 +1,21 @@
 """The backup that an admin downloads."""
 
-import contextlib
-import os
-import pathlib
-import sqlite3
 import time
 
+import api
+import manual
 from api import Client
-from case import equal, true
+from backup_file import BackupFile, download
+from case import equal, need_program, true
 from control import Control
 from crowd import Crowd
-from lab import wait_for
+from servers import make_certificate
 
 PASSWORD = {"password": "the owner's own"}
 URL = "https://chat.example/s3cr3t"
 MAIL = {"host": "smtp.example", "user": "yoke", "from": "yoke@bar.example", "to": ["owner@bar.example"], **PASSWORD}
 YEAR = time.gmtime().tm_year + 1
-PADDING = 16 << 20  # more than the sockets hold, so a download that is not read stays in progress
+PAGE = "docs/operate/backup-and-recovery.md"
 
 
 def start(lab):
@@ -29,14 +28,6 @@ def start(lab):
     control.wait_heard("tv", "tv-2", "sat")
     control.call("PUT", "/accounts/owner", {"role": "admin", **PASSWORD})
     return control, Client(office).sign_in(name="owner", **PASSWORD)
-
-
-def open_copies(control):
-    names = []
-    for descriptor in pathlib.Path(f"/proc/{control.process.pid}/fd").iterdir():
-        with contextlib.suppress(FileNotFoundError):
-            names.append(os.readlink(descriptor))
-    return [name for name in names if ".download-" in name]
 
 
 def read_setup(owner):
@@ -69,8 +60,8 @@ def test_a_download_restores_on_another_host(lab):
         owner.call("PUT", path, body)
     setup = read_setup(owner)
     control.switch(["tv"], "sat")
-    content = owner.call("POST", "/backup", PASSWORD)
-    true("attachment" in owner.response.headers["Content-Disposition"], "a download")
+    content = download(owner, PASSWORD["password"])[0].database(PASSWORD["password"])
+    owner.call("POST", "/backup", PASSWORD, 404)
     equal(control.process.end(), 0, "the server's exit status")
     spare = Control(lab.host("spare"))
     spare.database.write_bytes(content)
@@ -94,22 +85,27 @@ def test_a_download_restores_on_another_host(lab):
     )
 
 
-def test_a_slow_download_holds_up_no_switch_and_leaves_no_file(lab):
-    control, owner = start(lab)
-    with contextlib.closing(sqlite3.connect(control.database, timeout=60)) as database, database:
-        database.execute(f"CREATE TABLE padding AS SELECT zeroblob({PADDING})")
-    for is_read in (True, False):
-        connection = owner.send("POST", "/api/v1/backup", PASSWORD)
-        response = connection.getresponse()
-        equal([name.endswith("(deleted)") for name in open_copies(control)], [True], "the copy has no name")
-        equal(control.switch(["tv"], "sat" if is_read else None), {"tv": "saved"}, "a switch")
-        control.call("PUT", f"/rooms/{is_read}", {})
-        if is_read:
-            (lab.dir / "copy.db").write_bytes(response.read())
-        response.close()
-        connection.close()
-        wait_for("the copy is closed", lambda: not open_copies(control))
-    equal(list(control.folder.glob("*download*")), [], "files")
-    with contextlib.closing(sqlite3.connect(lab.dir / "copy.db")) as copy:
-        equal(copy.execute("PRAGMA integrity_check").fetchall(), [("ok",)], "the copy")
-        equal(copy.execute("SELECT key FROM records WHERE kind = 'rooms'").fetchall(), [], "rooms that were made later")
+def test_the_manuals_script_keeps_only_a_complete_backup(lab):
+    need_program("jq")
+    certificate = make_certificate(lab.dir / "authority.crt", "control.example")
+    tls = {"certificate": str(certificate), "key": str(certificate.with_suffix(".key"))}
+    control = Control(lab.host("office"), http={"listen": "0.0.0.0:9755", "names": ["control.example"], **tls}).start()
+    password, file = 'the "owner\'s" \\ own', lab.dir / "yoke-backup.tar"
+    token = api.token(control, "backup", "admin")
+    control.call("PUT", "/accounts/backup", {"password": password})
+    (lab.dir / ".curlrc").write_text(f"noproxy *\nresolve control.example:9755:{control.host.address}\n")
+    script = manual.blocks(PAGE, "Back up from another computer")[0].replace("10.0.9.5", "control.example")
+
+    def run(secret):
+        env = {"TOKEN": token, "PASSWORD": secret, "CURL_HOME": str(lab.dir)}
+        return control.host.call(["env", "-C", lab.dir, "sh", "-c", script], env)
+
+    result = run(password)
+    equal(result.returncode, 0, f"the script: {result.stderr}")
+    whole = file.read_bytes()
+    true(b"$y$" in BackupFile(whole).database(password), "the file has the database")
+    true(run("wrong").returncode != 0, "a wrong password fails")
+    with control.database.open("r+b") as database:
+        database.write(b"damaged" * 2000)
+    true(run(password).returncode != 0, "an incomplete backup fails")
+    true(file.read_bytes() == whole, "the earlier backup stays")

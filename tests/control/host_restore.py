@@ -3,6 +3,7 @@
 import contextlib
 import json
 import os
+import pathlib
 import sqlite3
 import subprocess
 import tempfile
@@ -38,6 +39,15 @@ def print_code(owner):
     return code
 
 
+def back_up(control):
+    """Returns the file that `yoke control --backup` writes."""
+    with tempfile.TemporaryDirectory(dir=control.host.lab.agent_dir) as folder:
+        copy = pathlib.Path(folder, "copy.db")
+        case.exits(control.yoke("control", "--config", control.config_file, "--backup", copy), 0, "the backup")
+        equal(copy.stat().st_mode & 0o777, 0o600, "the backup's mode")
+        return copy.read_bytes()
+
+
 def restore(control, data, secret="", *options):
     file = control.host.lab.dir / "backup.tar"
     file.write_bytes(data)
@@ -52,9 +62,14 @@ def files_of(control):
     return {path.name: path.read_bytes() for path in control.folder.iterdir()}
 
 
-def keys_of(database, kind):
+def records_of(database, kind):
     with contextlib.closing(sqlite3.connect(f"file:{database}?immutable=1", uri=True)) as opened:
-        return opened.execute("SELECT key FROM records WHERE kind = ? ORDER BY key", (kind,)).fetchall()
+        rows = opened.execute("SELECT key, value FROM records WHERE kind = ?", (kind,))
+        return {key: json.loads(value) for key, value in rows}
+
+
+def keys_of(database, kind):
+    return [(key,) for key in sorted(records_of(database, kind))]
 
 
 def test_one_command_restores_it_and_keeps_the_replaced_database(lab):
@@ -64,7 +79,7 @@ def test_one_command_restores_it_and_keeps_the_replaced_database(lab):
     code = print_code(owner)
     backup, _ = download(owner, PASSWORD)
     equal([word for word in (b"mail-7351", b"$y$", b"Terrace") if word in backup.data], [], "plain text")
-    plain = owner.call("POST", "/backup", {"password": PASSWORD})
+    plain = back_up(office)
 
     spare = Control(lab.host("spare"))
     for number, (data, secret) in enumerate(((backup.data, PASSWORD), (backup.data, code), (plain, ""))):
@@ -88,7 +103,7 @@ def test_a_bad_file_is_refused_with_its_cause_and_changes_nothing(lab):
     control = Control(lab.host("office"))
     owner = start(control)
     backup, _ = download(owner, PASSWORD)
-    plain = owner.call("POST", "/backup", {"password": PASSWORD})
+    plain = back_up(control)
     control.process.end()
     before, members, sealed = files_of(control), backup.members, backup.members[DATABASE]
     with_upload = tar_of(members | {"uploads/Menu/film.mp4": bytes([1]) * 300_000})
@@ -171,3 +186,14 @@ def test_the_databases_of_earlier_releases_restore(lab):
         case.exits(restore(control, file.read_bytes()), 0, f"the restore of {file}")
         equal(keys_of(control.database, "accounts"), keys_of(file, "accounts"), f"the accounts of {file}")
         equal(keys_of(control.database, "sessions"), [], f"the sessions of {file}")
+
+
+def test_a_database_of_0_11_0_keeps_its_logins_in_spite_of_its_trigger(lab):
+    recorded, control = RELEASES / "7504b8b9/inn/saved.db", Control(lab.host("office"))
+    true(b"rollback_ends_logins" in recorded.read_bytes() and keys_of(recorded, "logins"), "the recording has both")
+    case.exits(restore(control, recorded.read_bytes()), 0, "the restore")
+    control.start().call("PUT", "/rooms/Terrace", {})
+    copy = lab.dir / "copy.db"
+    copy.write_bytes(back_up(control))
+    true(("Terrace",) in keys_of(copy, "rooms"), "the backup follows a save")
+    equal(records_of(copy, "logins"), records_of(recorded, "logins"), "the logins")

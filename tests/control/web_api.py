@@ -107,7 +107,6 @@ def go_well_and_badly(control, boss):
         client.call(method, path, body, status)
     password = {"password": "the owner's own"}
     owner = Client(control.host).sign_in(name="owner", **password)
-    true(owner.call("POST", "/backup", password).startswith(b"SQLite"), "a backup")
     archive = owner.call("POST", "/archive", password)["path"]
     for path in (archive, f"{archive}/progress"):
         owner.call("GET", path)

@@ -6,6 +6,7 @@ import shutil
 import types
 
 import manual
+from backup_file import DATABASE, download
 from case import equal, true
 from continuing import PASSWORD
 from first_box import FirstBox
@@ -56,13 +57,12 @@ def update(site: FirstBox) -> None:
 
 
 def reset_and_restore(site: FirstBox) -> None:
-    connection = site.api.send("POST", "/api/v1/backup", {"password": PASSWORD})
-    backup = connection.getresponse().read()
+    backup = download(site.api, PASSWORD)[0].members[DATABASE]
     site.box.call("POST", "/reset")
     site.pc.follow_restart()
     code = site.pc.wait_tv("code-after-reset", Picture.code)
     box = types.SimpleNamespace(code=code, host=types.SimpleNamespace(address=ADDRESS))
-    equal(site.restore(box, backup, alone=True).get("error"), None, "the restore's error")
+    equal(site.restore(box, backup, password=PASSWORD, alone=True).get("error"), None, "the restore's error")
     site.sign_in(box)
 
 

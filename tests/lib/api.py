@@ -84,7 +84,7 @@ class Client:
         """Gives the answer; of /events, an iterator. `status` None: any."""
         self.response = response = self.send(method, path if path.startswith("/metrics") else f"/api/v1{path}", body, **headers).getresponse()
         kind = response.headers.get_content_type()
-        answer = events(response) if kind == "text/event-stream" else response.read() if kind in ("image/jpeg", "application/vnd.sqlite3", "application/x-tar", "application/octet-stream") else response.read().decode()
+        answer = events(response) if kind == "text/event-stream" else response.read() if kind in ("image/jpeg", "application/x-tar", "application/octet-stream") else response.read().decode()
         case.true(status in (None, response.status), f"{method} {path} {headers}: {response.status} {answer}")
         key = next((key for key in OPERATIONS if key[0] == method and re.fullmatch(re.sub(r"{\w+}", "[^/]+", key[1]), path.split("?")[0])), None)
         if key:

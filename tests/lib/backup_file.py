@@ -1,5 +1,8 @@
 """The tar file that POST /archive prepares."""
 
+import ctypes
+import hashlib
+import hmac
 import io
 import json
 import tarfile
@@ -7,10 +10,28 @@ from collections.abc import Mapping
 from typing import Any
 
 from api import Client
-from case import equal
+from case import equal, true
 from lab import wait_for
+from stream_key import CONTEXT, SET_TAG, TAG_SIZE, libcrypto
 
 DATABASE = "control.db.sealed"
+
+
+def unseal(sealed: bytes, secret: bytes) -> bytes:
+    """Opens a sealed copy. Its header ends with the nonce."""
+    key = hmac.digest(hmac.digest(bytes(32), secret, "sha256"), b"yoke sealed copy cipher\1", "sha256")  # HKDF
+    header, body, tag = sealed[:28], sealed[28:-TAG_SIZE], sealed[-TAG_SIZE:]
+    plain, size = ctypes.create_string_buffer(len(body)), ctypes.byref(ctypes.c_int())
+    libcrypto.EVP_aes_256_gcm.restype = ctypes.c_void_p
+    true(
+        libcrypto.EVP_DecryptInit_ex(CONTEXT, ctypes.c_void_p(libcrypto.EVP_aes_256_gcm()), None, key, header[16:]) == 1
+        and libcrypto.EVP_DecryptUpdate(CONTEXT, None, size, header, len(header)) == 1
+        and libcrypto.EVP_DecryptUpdate(CONTEXT, plain, size, body, len(body)) == 1
+        and libcrypto.EVP_CIPHER_CTX_ctrl(CONTEXT, SET_TAG, TAG_SIZE, tag) == 1
+        and libcrypto.EVP_DecryptFinal_ex(CONTEXT, plain, size) == 1,
+        "the sealed database is authentic",
+    )
+    return plain.raw
 
 
 class BackupFile:
@@ -23,6 +44,13 @@ class BackupFile:
     def uploads(self) -> dict[tuple[str, str], bytes]:
         """By the names of source and file."""
         return {(file["source"], file["name"]): self.members[file["path"]] for file in self.contents["files"]}
+
+    def database(self, password: str) -> bytes:
+        """The plain SQLite file, for a test that reads or changes it."""
+        sealed = self.members[DATABASE]
+        salt, key, database = sealed[8:24], sealed[24:132], sealed[132:]
+        stretched = hashlib.scrypt(password.encode(), salt=salt, n=1 << 15, r=8, p=3, maxmem=64 << 20, dklen=32)
+        return unseal(database, unseal(key, stretched.hex().encode()))
 
 
 def tar_of(members: Mapping[str, bytes]) -> bytes:

@@ -8,6 +8,7 @@ import ssl
 import time
 from collections.abc import Callable
 
+import backup_file
 from api import Client
 from box_host import FAKE_ENCODER, BoxHost
 from case import equal, true
@@ -32,7 +33,7 @@ def site_key(box: BoxHost) -> bytes:
 
 
 def forget_logins(control: Control) -> None:
-    """Restarts the server with a database that lacks them, as a plain backup or one of 0.10.0 does."""
+    """Restarts the server with a database that lacks them, as a backup of 0.10.0 does."""
     control.process.end()
     with contextlib.closing(sqlite3.connect(control.database)) as database, database:
         database.execute("DELETE FROM records WHERE kind = 'logins'")
@@ -89,7 +90,8 @@ class Owner:
         wait_heirs(self.api.call, box)
 
     def download(self) -> bytes:
-        return self.api.call("POST", "/backup", {"password": PASSWORD})
+        """Returns the decrypted database of a new backup."""
+        return backup_file.download(self.api, PASSWORD)[0].database(PASSWORD)
 
     def print_code(self) -> str:
         """Makes a recovery code, and waits until every box has a copy for it."""

@@ -6,6 +6,7 @@ from backup_file import download
 from box_host import BoxHost
 from case import equal, exits, true
 from continuing import PASSWORD, Owner, destroy, new_box
+from host_restore import back_up, restore
 from lab import wait_for
 from projector import Model, Projector
 from replacement import CAMERA, Site, driver, heir
@@ -56,11 +57,13 @@ def test_every_kind_returns_and_only_the_servers_disk_has_them(lab):
     site.switch_off(bar)
 
     site.control.call("PUT", "/accounts/boss", {"role": "admin", "password": PASSWORD})
+    copy = back_up(site.control)
+    site.control.process.end()
+    site.control.database.unlink()
+    exits(restore(site.control, copy), 0, "the restore of a script's backup")
+    site.control.start().devices()
+    site.control.wait_heard(bar.id, heard=False)
     site.client.sign_in(name="boss", password=PASSWORD)
-    copy = lab.agent_dir / "copy.db"
-    exits(site.control.yoke("control", "--config", site.control.config_file, "--backup", copy), 0, "the backup")
-    for plain in (site.call("POST", "/backup", {"password": PASSWORD}), copy.read_bytes()):
-        true(b"Planted" not in plain and b"Tuner" in plain, "a plain backup has all but the logins")
 
     site.adopt(spare, replaces=bar.id)
     shown = [site.heirs(spare)]

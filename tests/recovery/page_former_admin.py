@@ -106,8 +106,7 @@ def test_an_upload_brings_a_notice_that_only_a_whole_backup_ends(lab):
         admin.press("#problems summary")
         equal(admin.texts("#notices button"), ["Download a backup"], "the notice's buttons")
         take_shot(admin, "uploads")
-        owner.download()
         path = owner.api.call("POST", "/archive", {"password": PASSWORD})["path"]
-        equal(reason(owner), "uploads", "the reason after a plain backup and a request")
+        equal(reason(owner), "uploads", "the reason after only a request")
         owner.api.call("GET", path)
         admin.wait("no notice", lambda: "in no backup" not in admin.run("return byId('notices').textContent"))

@@ -34,14 +34,12 @@ def download_and_restore(server):
     call("DELETE", "/alerts/webhook")
     call("PUT", "/accounts/owner", role="admin", password=PASSWORD)
     token = call("PUT", "/accounts/owner", token=True)["token"]
-    server.run(
-        f"{curl(server)} -H 'Authorization: Bearer {token}' -H 'Content-Type: application/json' -d @- "
-        f"-o {DATABASE} {ORIGIN}/api/v1/backup",
-        pasted=json.dumps({"password": PASSWORD}),
-    )
+    as_owner = f"{curl(server)} -H 'Authorization: Bearer {token}'"
+    prepared = server.run(f"{as_owner} --json @- {ORIGIN}/api/v1/archive", pasted=json.dumps({"password": PASSWORD}))
+    server.run(f"{as_owner} -o {DATABASE} {ORIGIN}/api/v1{json.loads(prepared)['path']}")
     call("DELETE", "/accounts/owner")
     server.follow_section(PAGE, "A damaged database")
-    server.follow_section(PAGE, "Restore the control server")
+    server.follow_section(PAGE, "Restore the control server", pasted=f"{PASSWORD}\n")
     true("owner" in server.run("yoke account"), "the account is restored")
     server.run(f"rm {DATABASE}")
 

@@ -9,9 +9,12 @@ from compare import Surface
 # Since the last release. Empty this when you record the next one.
 REMOVED_OPTIONS: dict[str, set[str]] = {}  # by their subjects in surface/
 REMOVED_MEMBERS: set[str] = set()
+REMOVED_SUBJECTS = {"OpenAPI: POST /backup", 'hotel: POST /api/v1/backup {"password": "a password for tests only"}'}
 
 
 def without_removed(surface: Surface) -> Surface:
+    for subject in REMOVED_SUBJECTS:
+        surface.items.pop(subject, None)
     for subject, items in surface.items.items():
         items -= REMOVED_OPTIONS.get(subject, set())
         items -= {item for item in items if item.partition(":")[0].rpartition(".")[2] in REMOVED_MEMBERS}

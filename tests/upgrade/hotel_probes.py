@@ -56,7 +56,6 @@ CALLS = (
     ("DELETE", "/alerts/webhook", None),
     ("PUT", "/alerts/mail", MAIL | {"host": "mail.example", "password": PASSWORD}),
     ("DELETE", "/alerts/mail", None),
-    ("POST", "/backup", {"password": PASSWORD}),
     ("POST", "/box-file", {}),
     ("PUT", "/site", {"time_zone": "Europe/Paris"}),
     ("POST", "/boxes", {"code": "0000-0000-0000", "name": "New"}),

@@ -2,9 +2,11 @@
 
 Its database is recorded at several moments, because the server shows only the most urgent reminder."""
 
+import contextlib
 import json
 import pathlib
 import shutil
+import sqlite3
 import time
 
 import case
@@ -17,7 +19,7 @@ from installation import PASSWORD, Installation
 from lab import Lab, wait_for
 from projector import Model, Projector
 from pub import boxes_of, equip, replace_box, wait_replaceable
-from pub_fixtures import POSTERS, SOURCES, make_code
+from pub_fixtures import POSTERS, SOURCES, download_archive, make_code
 from webclient import WebClient
 
 # A name that is not ASCII needs a pax header.
@@ -71,13 +73,6 @@ def wait_saved(inn: Inn, text: str) -> None:
     wait_for(f"the database has {text}", lambda: f'"{text}"'.encode() in (inn.root / DATABASE).read_bytes())
 
 
-def download_archive(owner: WebClient) -> bytes:
-    path = owner.call("POST", "/archive", {"password": PASSWORD})["path"]
-    archive: bytes = owner.request("GET", f"/api/v1{path}").read()
-    wait_for("the download's end", lambda: owner.call("GET", f"{path}/progress")["state"] == "sent")
-    return archive
-
-
 def let_admin_leave(owner: WebClient) -> None:
     owner.call("PUT", "/accounts/manager", {"role": "admin", "password": PASSWORD})
     owner.call("DELETE", "/accounts/manager")
@@ -112,11 +107,14 @@ def record_new_keys(inn: Inn, bar: BoxHost, folder: pathlib.Path) -> None:
     inn.save(folder / "renewed.db")
 
 
-def record_replacements(inn: Inn, bar: BoxHost, plain_backup: pathlib.Path, folder: pathlib.Path) -> dict[str, str]:
-    """That backup has no logins, so the spare lacks them. A box of 0.9.0 follows it. Returns their IDs."""
+def record_replacements(inn: Inn, bar: BoxHost, folder: pathlib.Path) -> dict[str, str]:
+    """The database loses its logins, so the spare lacks them. A box of 0.9.0 follows it. Returns their IDs."""
     lab = inn.host.lab
     spare, old = new_box(lab, "spare").boot(), new_box(lab, "old")
-    replace_box(inn.load(plain_backup), bar.id, spare)
+    without_logins = pathlib.Path(shutil.copyfile(folder / "saved.db", lab.dir / "without-logins.db"))
+    with contextlib.closing(sqlite3.connect(without_logins)) as database, database:
+        database.execute("DELETE FROM records WHERE kind = 'logins'")
+    replace_box(inn.load(without_logins), bar.id, spare)
     wait_saved(inn, "has_lost_files")
     inn.save(folder / "replaced.db")
     spare.cut_power()
@@ -144,12 +142,10 @@ def write_inn(lab: Lab, release: pathlib.Path) -> None:
     context = {"bar": bar.id, "recovery code": make_code(owner)}  # a second code outdates all backups
     wait_for("the bar has its copy", lambda: boxes_of(owner)["recovery"]["is_current"])
     (target / "backup.tar").write_bytes(download_archive(owner))
-    plain_backup = lab.dir / "plain.db"
-    plain_backup.write_bytes(owner.request("POST", "/api/v1/backup", {"password": PASSWORD}).read())
     inn.save(target / "saved.db")
     record_reminders(inn, menu, target)
     record_new_keys(inn, bar, target)
-    context |= record_replacements(inn, bar, plain_backup, target) | {"time": int(time.time())}
+    context |= record_replacements(inn, bar, target) | {"time": int(time.time())}
     case.leave_orderly(lab)
     shutil.copytree(inn.etc, target / "files/etc/yoke", ignore=shutil.ignore_patterns("*.lock"))
     (target / "context.json").write_text(json.dumps(context, indent=1) + "\n")

@@ -9,6 +9,7 @@ import time
 import case
 import history
 import usb_sound
+from backup_file import BackupFile
 from box_host import CARD
 from fake_encoder import FINGERPRINT
 from fake_systemd import CONTROL_UNIT
@@ -207,8 +208,15 @@ def wait_copies(admin):
     wait_for("both boxes hold the newest copy", lambda: boxes_of(admin)["recovery"]["is_current"])
 
 
+def download_archive(admin):
+    path = admin.call("POST", "/archive", {"password": PASSWORD})["path"]
+    archive = admin.request("GET", f"/api/v1{path}").read()
+    wait_for("the download's end", lambda: admin.call("GET", f"{path}/progress")["state"] == "sent")
+    return archive
+
+
 def download_backup(admin):
-    return admin.request("POST", "/api/v1/backup", {"password": PASSWORD}).read()
+    return BackupFile(download_archive(admin)).database(PASSWORD)
 
 
 def repair_database(pub, admin, office):
