@@ -5,7 +5,7 @@ import signal
 
 import api
 from alerts_and_backup import PASSWORD
-from backup_file import tar_of
+from backup_file import download, tar_of
 from backup_page import SUBMIT, choose_file, playlist, saved_backup, start_download, uploads_in
 from box_host import FAKE_ENCODER, BoxHost
 from case import equal, true
@@ -45,9 +45,9 @@ def bad_files(backup):
     return [
         (whole[:600], "is cut short"),
         (IMAGE, "This file is not a backup"),
-        (whole[: len(whole) // 2], "is cut short"),
+        (whole[: whole.index(b"yokebak1") + 999], "is cut short"),
         (tar_of({"../holiday.png": IMAGE}), "This tar file is not a backup of yoke"),
-        (whole[:-512], "is cut short"),
+        (whole.replace(b"yokebak1", bytes(8)), "control.db.sealed can continue the site"),
         (tar_of({"contents.json": b"[1"}), "This tar file is not a backup of yoke"),
         (tar_of({"contents.json": b'{"format": "yoke-backup", "v": 2, "release": "9.0.0"}'}), "is from yoke 9.0.0"),
     ]
@@ -100,3 +100,52 @@ def test_removed_files_return_only_on_request_and_a_cut_download_is_no_backup(la
         admin.wait_text("dialog[open]", "The download did not finish")
         look(admin, "backup-cut")
         equal(list((lab.dir / "cut").glob("*.tar")), [], "what the browser has kept")
+
+
+def test_files_return_to_their_places_and_damaged_ones_never_without_a_word(lab):
+    venue, box, client = site_with_box(lab)
+    menu, _ = add_source(venue, client, box, "Menu", "a.png", "b.png", "c.png", "d.png")
+    owner = api.Client(venue.control.host).sign_in(name="owner", password=PASSWORD)
+    before, whole = playlist(client, menu.id), download(owner, PASSWORD)[0].data
+    in_c = whole.index(before[2]["data"]) + len(before[2]["data"]) - 2
+
+    def names():
+        return "".join(file["name"][0] for file in menu.listing()["files"])
+
+    with venue.page("owner", "admin") as admin:
+
+        def choose(data, removed):
+            for file in menu.listing()["files"]:
+                if file["name"][0] in removed:
+                    menu.call("DELETE", f"/files/{file['id']}")
+            path = lab.dir / f"{len(list(lab.dir.glob('*.tar')))}.tar"
+            path.write_bytes(data)
+            choose_file(admin, "#backup-file", path)
+            admin.wait_text(".restore-plan", "Removed after this backup: " + ", ".join(f"{n}.png" for n in removed))
+            admin.press(".restore-plan .check")
+
+        admin.tab("setup/backup")
+        admin.activate("Restore from a backup")
+        choose(whole[:in_c] + b"!" + whole[in_c + 1 :], "abc")
+        admin.press(SUBMIT)
+        admin.wait_text("dialog[open]", "Restored 2 files. Damaged in this backup, and not restored: c.png.")
+        equal(names(), "abd", "the files without the damaged one")
+        look(admin, "restore-damaged")
+
+        choose(whole, "bc")
+        admin.press(SUBMIT)
+        admin.wait_answer("Restored 2 files")
+        equal(playlist(client, menu.id), before, "the playlist")
+
+        admin.activate("Restore from a backup")
+        choose(whole[:in_c].ljust(len(whole), b"\0"), "b")
+        admin.wait_text(".restore-plan", "cut short or damaged, and lacks d.png.")
+        admin.press(SUBMIT)
+        admin.wait_text("dialog[open]", "or agree to restore files that may be damaged")
+        equal(names(), "acd", "the files without the agreement")
+        admin.press("Restore files that may be damaged")
+        look(admin, "restore-unchecked")
+        admin.press(SUBMIT)
+        admin.wait_answer("Restored 1 file, which may be damaged")
+        keep(admin, "restored-unchecked")
+        equal(playlist(client, menu.id), before, "the playlist after the agreement")

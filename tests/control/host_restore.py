@@ -82,7 +82,7 @@ def test_one_command_restores_it_and_keeps_the_replaced_database(lab):
     plain = back_up(office)
 
     spare = Control(lab.host("spare"))
-    for number, (data, secret) in enumerate(((backup.data, PASSWORD), (backup.data, code), (plain, ""))):
+    for number, (data, secret) in enumerate(((backup.data, PASSWORD), (backup.members[DATABASE], code), (plain, ""))):
         before = files_of(spare).get("control.db")
         result = restore(spare, data, secret)
         case.exits(result, 0, "the restore")
@@ -106,13 +106,16 @@ def test_a_bad_file_is_refused_with_its_cause_and_changes_nothing(lab):
     plain = back_up(control)
     control.process.end()
     before, members, sealed = files_of(control), backup.members, backup.members[DATABASE]
-    with_upload = tar_of(members | {"uploads/Menu/film.mp4": bytes([1]) * 300_000})
     newer = json.dumps(backup.contents | {"v": 2}).encode()
     for data, cause in (
-        *((backup.data[:end], "cut short") for end in (600, 5000, -1024, -512, -1)),
-        (with_upload[:-100_000], "cut short"),
+        *((backup.data[:end], "cut short") for end in (600, 5000, backup.data.index(sealed) + len(sealed) - 1)),
+        (sealed[:-1], "is damaged"),
         *((data, "neither a tar file nor a database") for data in (b"", b"PK\3\4" + os.urandom(9000))),
-        (subprocess.run(["gzip"], input=backup.data, capture_output=True, check=True).stdout, "neither"),
+        (
+            subprocess.run(["gzip"], input=backup.data, capture_output=True, check=True).stdout,
+            f"name its file {DATABASE}",
+        ),
+        (tar_of({f"./{name}": data for name, data in members.items()}), f"name its file {DATABASE}"),
         (tar_of({"notes.txt": b"x"}), "no backup of yoke"),
         (tar_of(members | {"contents.json": b"{}"}), "no backup of yoke"),
         (tar_of(members | {"contents.json": newer}), "newer release"),

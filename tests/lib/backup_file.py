@@ -5,13 +5,14 @@ import hashlib
 import hmac
 import io
 import json
+import pathlib
 import tarfile
 from collections.abc import Mapping
 from typing import Any
 
 from api import Client
-from case import equal, true
-from lab import wait_for
+from case import equal, need_program, true
+from lab import command, wait_for
 from stream_key import CONTEXT, SET_TAG, TAG_SIZE, libcrypto
 
 DATABASE = "control.db.sealed"
@@ -77,3 +78,26 @@ def download(client: Client, password: str) -> tuple[BackupFile, dict[str, Any]]
     equal(wait_ended(client, prepared["path"]), prepared | {"state": "sent", "sent": len(data)}, "the progress")
     equal(len(data), prepared["bytes"], "the announced size")
     return BackupFile(data), prepared
+
+
+def open_in_page(reader: str, backup: pathlib.Path, changes: list[dict[str, int]]) -> list[dict[str, Any]]:
+    """Runs a text of the pages' backup_file.js on the file, after each of the changes.
+
+    One cuts it at `cut`, fills it with zeros from `zero`, or inverts `bits` of the byte at `flip`."""
+    need_program("node")
+    script = """
+    (async (whole, changes) => {
+      const digest = async (blob) => require("crypto").hash("sha256", await blob.bytes());
+      for (const { cut, zero = whole.length, flip = 0, bits = 0 } of changes) {
+        const bytes = Buffer.from(whole).fill(0, zero);
+        bytes[flip] ^= bits;
+        const backup = await openBackup(new Blob([bytes.subarray(0, cut)]));
+        for (const file of backup.files) {
+          file.is_verified = "crc32" in file ? file.crc32 === (await crc32Of(file.blob)) : null;
+          file.blob = await digest(file.blob);
+        }
+        console.log(JSON.stringify({ ...backup, database: await digest(backup.database) }));
+      }
+    })(require("fs").readFileSync(process.argv[1]), JSON.parse(process.argv[2]));"""
+    lines = command(["node", "--eval", reader + script, backup, json.dumps(changes)]).splitlines()
+    return [json.loads(line) for line in lines]

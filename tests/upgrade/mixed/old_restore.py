@@ -2,14 +2,16 @@
 
 import shutil
 
-from backup_file import DATABASE, download
+import history
+from backup_file import DATABASE, download, open_in_page
 from box_host import BoxHost
 from case import equal, true
 from continuing import PASSWORD, Owner, destroy, new_box
 from image_host import NEW, Builder, ImageHost
-from lab import BUILD, wait_for
+from lab import BUILD, ROOT, command, wait_for
 from old_nodes import RELEASE, released_yoke
 from updates import Updater
+from uploads import FileSource
 
 
 def released_boxes(lab, *names):
@@ -59,8 +61,15 @@ def test_an_old_spare_opens_a_new_archive_before_and_after_its_update(lab):
     """The steps of "Update a spare", after the first box has died."""
     office, bar = new_box(lab, "office"), new_box(lab, "bar")
     owner = Owner(lab, office, bar)
+    menu = FileSource(owner.api, bar)
+    menu.upload("Menü.png", b"\x89PNG")
+    wait_for("the source", lambda: any(source["id"] == menu.id for source in owner.state()["sources"]))
     archive, _ = download(owner.api, PASSWORD)
     destroy(office)
+    reader = command(["git", "-C", ROOT, "show", f"{history.COMMITS[RELEASE]}:src/page/common/backup_file.js"])
+    (lab.dir / "backup.tar").write_bytes(archive.data)
+    (opened,) = open_in_page(reader, lab.dir / "backup.tar", [{}])
+    equal([file["name"] for file in opened["files"]], ["Menü.png"], "what the old page finds")
     (spare,) = released_boxes(lab, "spare")
     builder = Builder(lab)
     image = ImageHost(spare, builder)

@@ -1,9 +1,11 @@
 #include "control/database/backup_layout.h"
 
+#include <endian.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <zlib.h>
 
 #include "base/name.h"
 #include "control/core/model/values.h"
@@ -87,10 +89,11 @@ json_t *yk_backup_lay_out(const struct yk_tar_table *tar, const struct yk_backup
         choose_path(file, taken);
     }
 
-    json_t *list = json_pack("{s:s, s:i, s:s, s:I, s:b, s:O, s:O}", "format", YK_BACKUP_FORMAT, "v",
-                             YK_BACKUP_VERSION, "release", YK_VERSION, "time_ms",
-                             (json_int_t)time_ms, "database", contents->database != nullptr,
-                             "missing", contents->missing, "files", contents->files);
+    json_t *list =
+        json_pack("{s:s, s:i, s:s, s:I, s:b, s:s, s:O, s:O}", "format", YK_BACKUP_FORMAT, "v",
+                  YK_BACKUP_VERSION, "release", YK_VERSION, "time_ms", (json_int_t)time_ms,
+                  "database", contents->database != nullptr, "checksums", "crc32", "missing",
+                  contents->missing, "files", contents->files);
     char *text = json_dumps(list, JSON_INDENT(1));
     json_t *data = json_string(text);
 
@@ -107,4 +110,29 @@ json_t *yk_backup_lay_out(const struct yk_tar_table *tar, const struct yk_backup
     json_decref(list);
     json_decref(taken);
     return layout.parts;
+}
+
+void yk_backup_sum_piece(json_t *file, const json_t *piece)
+{
+    uLong sum = crc32_z((uLong)yk_integer_of(file, "crc32"),
+                        (const Bytef *)json_string_value(piece), json_string_length(piece));
+
+    json_object_set_new(file, "crc32", json_integer((json_int_t)sum));
+}
+
+/* The last sum covers the others, so that damage to them condemns no intact upload. */
+json_t *yk_backup_checksums(const json_t *files)
+{
+    const size_t count = json_array_size(files);
+    uint32_t *sums = yk_allocate((count + 1) * sizeof *sums);
+
+    for (size_t i = 0; i < count; i++) {
+        sums[i] = htobe32((uint32_t)yk_integer_of(json_array_get(files, i), "crc32"));
+    }
+    sums[count] = htobe32((uint32_t)crc32_z(0, (const Bytef *)sums, count * sizeof *sums));
+
+    json_t *bytes = json_stringn_nocheck((const char *)sums, (count + 1) * sizeof *sums);
+
+    free(sums);
+    return bytes;
 }

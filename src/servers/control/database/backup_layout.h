@@ -22,3 +22,9 @@ struct yk_backup_members {
 json_t *yk_backup_lay_out(const struct yk_tar_table *tar, const struct yk_backup_members *contents,
                           int64_t time_ms);
 json_int_t yk_backup_part_size(const json_t *part);
+
+/* Adds the next piece of one of `files`, a string, to that file's checksum. */
+void yk_backup_sum_piece(json_t *file, const json_t *piece);
+/* Returns a new string with the bytes that follow the tar file. Its size depends only on the number
+ * of `files`. They are no member, because the pages of 0.11.0 refuse one after the last upload. */
+json_t *yk_backup_checksums(const json_t *files);
