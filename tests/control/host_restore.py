@@ -88,7 +88,7 @@ def test_one_command_restores_it_and_keeps_the_replaced_database(lab):
         case.exits(result, 0, "the restore")
         kept = f"control.db.replaced-{number}"
         equal((files_of(spare).get(kept), kept in result.out), (before, number > 0), "the replaced database")
-        true("accounts, passwords and recovery code work again" in result.out, result)
+        true(("recovery code work again" in result.out) == (number == 0), result)
         spare.start()
         Client(spare.host).call("GET", "/state", None, 401, Cookie=owner.headers["Cookie"])
         again = Client(spare.host).sign_in(name="owner", password=PASSWORD)

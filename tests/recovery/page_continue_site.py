@@ -1,11 +1,15 @@
 """An owner continues a site from the setup page of a new box."""
 
+from backup_file import DATABASE, download
 from backup_page import check_backup
 from case import equal, true
+from content import VIDEO
 from continuing import PASSWORD, Owner, destroy, new_box
 from lab import DEADLINE_S, wait_for
 from networks import keep
+from restore import rotate_key
 from restored_accounts import OLD, signs_in, site_with_later_changes
+from uploads import FileSource
 from venue import Person
 
 # A new server is "Checking" for under 3 s. This shows the page that state until `isChecking` is cleared.
@@ -107,3 +111,46 @@ def test_a_backup_continues_the_site_and_the_new_box_replaces_the_old_one(lab):
         person.wait("the end", lambda: "All keys were replaced" in person.run("return byId('notices').textContent"))
         true("Make a new recovery code" in person.run("return byId('notices').textContent"), "the first next step")
         equal("lost or stolen" in person.run("return byId('notices').textContent"), False, "the offer afterwards")
+
+
+def test_a_backup_from_before_a_replacement_leads_to_the_recovery_code(lab):
+    office, bar, heir, spare = (new_box(lab, name) for name in ("office", "bar", "heir", "spare"))
+    owner = Owner(lab, office, bar)
+    code, plain, rotated = owner.print_code(), lab.dir / "plain.db", lab.dir / "rotated.db"
+    plain.write_bytes(owner.download())
+    rotate_key(owner)
+    rotated.write_bytes(owner.download())
+    destroy(bar)
+    owner.replace(bar, heir)
+    wait_for("the newest copies", lambda: owner.state()["boxes"]["recovery"]["is_current"])
+    destroy(office)
+    with Person(lab, owner.laptop) as person:
+        for backup, button in ((plain, "Erase newer copies and continue"), (rotated, "Continue with a new site key")):
+            check_backup(person, spare, backup)
+            person.wait_text("#summary", f"Not in this backup: {heir.id}.")
+            person.wait_text("#summary", "has edits that this backup lacks. The recovery code restores them.")
+            equal(person.text("#start"), button, "the button")
+            keep(person, f"before-replacement-{backup.stem}")
+        person.wait_text("#summary", "The boxes that respond joined the site after this backup")
+        person.keys("Enter", code, "Enter")
+        person.wait_text("#summary", "Boxes found: Bar.")
+        equal(person.text("#start"), "Continue the site", "the button for the recovery code")
+
+
+def test_a_cut_backup_and_its_unpacked_database_pass_the_check(lab):
+    office, spare = new_box(lab, "office"), new_box(lab, "spare")
+    owner = Owner(lab, office)
+    menu = FileSource(owner.api, office)
+    menu.upload("tour.mp4", VIDEO)
+    wait_for("the source", lambda: any(source["id"] == menu.id for source in owner.state()["sources"]))
+    backup, _ = download(owner.api, PASSWORD)
+    destroy(office)
+    with Person(lab, owner.laptop) as person:
+        for name, data in (("cut.tar", backup.data[:-9000]), (DATABASE, backup.members[DATABASE])):
+            (lab.dir / name).write_bytes(data)
+            check_backup(person, spare, lab.dir / name)
+            person.wait("the password", lambda: person.run("return document.activeElement.id") == "password")
+            person.keys(PASSWORD, "Enter")
+            person.wait_text("#summary", "Not found: Office")
+            equal("it lacks files of Menu" in person.text("#summary"), name == "cut.tar", f"the warning for {name}")
+            keep(person, f"continue-{name}")

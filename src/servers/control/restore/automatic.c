@@ -23,14 +23,6 @@ struct yk_archive yk_automatic_open(void)
     return newest;
 }
 
-/* The counter decides before the time, because it also rises while the clock is wrong. */
-static bool is_newer(const struct yk_archive *automatic, const struct yk_archive *copy)
-{
-    json_int_t ours = yk_archive_counter(automatic), theirs = yk_archive_counter(copy);
-
-    return ours != theirs ? ours > theirs : automatic->time_ms > copy->time_ms;
-}
-
 bool yk_automatic_merge(const struct yk_archive *automatic, struct yk_archive *copy,
                         struct yk_refusal *why)
 {
@@ -40,7 +32,7 @@ bool yk_automatic_merge(const struct yk_archive *automatic, struct yk_archive *c
     if (!yk_box_proof_matches(yk_archive_secret(copy).hex, yk_archive_secret(automatic).hex)) {
         return true;
     }
-    if (is_newer(automatic, copy) && !yk_archive_import_records(copy, from)) {
+    if (yk_archive_is_newer(automatic, copy) && !yk_archive_import_records(copy, from)) {
         return yk_refuse(why, YK_EXIT_CANNOT_MAKE,
                          "This box's disk is full or failing. Use another box.");
     }
