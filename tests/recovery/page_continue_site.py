@@ -127,7 +127,7 @@ def test_a_backup_from_before_a_replacement_leads_to_the_recovery_code(lab):
     with Person(lab, owner.laptop) as person:
         for backup, button in ((plain, "Erase newer copies and continue"), (rotated, "Continue with a new site key")):
             check_backup(person, spare, backup)
-            person.wait_text("#summary", f"Not in this backup: {heir.id}.")
+            person.wait_text("#summary", f"Not in this backup: {heir.host.address}.")
             person.wait_text("#summary", "has edits that this backup lacks. The recovery code restores them.")
             equal(person.text("#start"), button, "the button")
             keep(person, f"before-replacement-{backup.stem}")
