@@ -216,6 +216,74 @@ START_TEST(a_dead_network_is_one_alert)
 }
 END_TEST
 
+/* The source pc runs on the server's host. */
+static void cut_server_off(bool is_cut_off)
+{
+    for (size_t i = 0; i < BAR_NODES; i++) {
+        bar.nodes[i].is_unheard = is_cut_off && &bar.nodes[i] != bar_node("pc");
+    }
+}
+
+/* The server's host has pc, and each other node is on one of two hosts. */
+static void open_three_hosts(void)
+{
+    open_site();
+    for (size_t i = 0; i < BAR_NODES; i++) {
+        bar.nodes[i].host = i < BAR_SCREENS ? 1 : 2;
+    }
+    bar_node("pc")->host = 3;
+    pass(NOTICED);
+}
+
+START_TEST(a_server_that_hears_only_its_own_host_raises_one_alert)
+{
+    open_three_hosts();
+    cut_server_off(true);
+    pass(NOTICED);
+    ck_assert_uint_eq(json_array_size(posts), 1);
+    MENTIONS(list_posts(), "problem all-offline ");
+    MENTIONS(last_text(), "the control server receives nothing from ");
+    /* A rack that has lost its power looks the same. */
+    MENTIONS(last_text(), "; check the devices' power, then the network switch");
+    MENTIONS(trace_members(trace_get("root GET /log {'problems':'true'}", "rows"), "summary"),
+             "the control server receives nothing from ");
+    cut_server_off(false);
+    pass(NOTICED);
+    ck_assert_uint_eq(json_array_size(posts), 2);
+}
+END_TEST
+
+START_TEST(a_fault_on_the_host_of_a_cut_off_server_keeps_its_own_alert)
+{
+    open_three_hosts();
+    cut_server_off(true);
+    pass(YK_PEER_TIMEOUT);
+    bar_node("pc")->driver = YK_REPORT_ERROR;
+    bar_node("pc")->fault = YK_FAULT_NO_SIGNAL;
+    bar_power("pc", true);
+    pass(NOTICED);
+    ck_assert_uint_eq(json_array_size(posts), 2);
+
+    const char *messages = list_posts();
+
+    MENTIONS(messages, "problem all-offline ");
+    MENTIONS(messages, "problem no-signal pc / ");
+}
+END_TEST
+
+START_TEST(one_dead_host_is_named_even_if_only_the_servers_own_is_left)
+{
+    open_site();
+    for (size_t i = 0; i < BAR_NODES; i++) {
+        bar.nodes[i].host = i < 3 ? 1 : 2;
+    }
+    pass(NOTICED);
+    power_tvs(false);
+    pass(NOTICED);
+    POSTED("problem host-down tv-1 tv-2 tv-10 / tv-1 tv-2 tv-10");
+}
+END_TEST
+
 START_TEST(a_failing_webhook_gets_bounded_retries_and_keeps_the_order)
 {
     open_site();
@@ -424,6 +492,9 @@ int main(void)
         a_dead_relay_is_one_alert_and_equal_addresses_are_not_one_host,
         tvs_that_were_switched_off_raise_nothing_until_they_should_be_on,
         a_dead_network_is_one_alert,
+        a_server_that_hears_only_its_own_host_raises_one_alert,
+        a_fault_on_the_host_of_a_cut_off_server_keeps_its_own_alert,
+        one_dead_host_is_named_even_if_only_the_servers_own_is_left,
         a_failing_webhook_gets_bounded_retries_and_keeps_the_order,
         a_webhook_that_hangs_fills_only_its_queue,
         a_test_alert_is_answered_with_its_result,

@@ -50,6 +50,7 @@ static const char *list_names(char out[NAMES_SIZE], const json_t *nodes)
 struct common {
     const char *code, *detail, *remedy, *host;
     const char *on_box; /* the first node that runs on a box, or NULL; it selects the remedy */
+    bool is_one_group, are_offline;
 };
 
 static const char *shared(const char *a, const char *b)
@@ -71,8 +72,8 @@ static const char *find_on_box(const struct yk_control *control,
 static struct common find_common(const struct yk_control *control,
                                  const struct yk_problem_report *report)
 {
-    struct common all = {0};
     const char *on_box = find_on_box(control, report);
+    struct common all = {.on_box = on_box, .is_one_group = true, .are_offline = true};
 
     for (size_t i = 0; i < report->count; i++) {
         const struct yk_alert_finding *found = &report->members[i]->found;
@@ -86,9 +87,12 @@ static struct common find_common(const struct yk_control *control,
                                ? yk_host_of(control, yk_problem_key(report->members[i]))
                                : NULL;
 
-        all = i == 0 ? (struct common){code, detail, remedy, host, on_box}
-                     : (struct common){shared(all.code, code), shared(all.detail, detail),
-                                       shared(all.remedy, remedy), shared(all.host, host), on_box};
+        all.code = i == 0 ? code : shared(all.code, code);
+        all.detail = i == 0 ? detail : shared(all.detail, detail);
+        all.remedy = i == 0 ? remedy : shared(all.remedy, remedy);
+        all.host = i == 0 ? host : shared(all.host, host);
+        all.is_one_group &= yk_text_is(found->group.text, report->members[0]->found.group.text);
+        all.are_offline &= found->is_offline;
     }
     return all;
 }
@@ -202,8 +206,7 @@ static json_t *describe_cause(struct yk_control *control, struct common all, con
         return cause_of(info->code, summary,
                         yk_remedy_choose(YK_FAULT_HOST_DOWN, all.on_box != NULL), host);
     }
-    if (control->observer.site.peers.live_count == 0 &&
-        !yk_text_is(code, yk_fault_info(YK_FAULT_STATE_NOT_SAVED)->code)) {
+    if (all.are_offline && !all.is_one_group && yk_lacks_other_hosts(control)) {
         yk_append(summary, sizeof summary, "", "the control server receives nothing from %s",
                   names);
         return cause_of("all-offline", summary, YK_ALL_OFFLINE_REMEDY, NULL);
@@ -237,18 +240,6 @@ static void blame_clock(json_t *alert, const struct yk_control *control,
     }
 }
 
-static bool is_one_switcher(const struct yk_problem_report *report)
-{
-    const struct yk_alert_finding *first = &report->members[0]->found;
-
-    for (size_t i = 1; i < report->count; i++) {
-        if (!yk_text_is(report->members[i]->found.group.text, first->group.text)) {
-            return false;
-        }
-    }
-    return first->cause == YK_FAULT_SWITCHER_FAILED;
-}
-
 static json_t *describe_nodes(struct yk_control *control, const struct yk_problem_report *report)
 {
     struct common all = find_common(control, report);
@@ -265,7 +256,7 @@ static json_t *describe_nodes(struct yk_control *control, const struct yk_proble
     const struct yk_tracked *first = report->members[0];
     json_t *alert = all.code != NULL && yk_fault_is(first->found.fault, YK_IS_CUT_OFF)
                         ? describe_cut(control, report, nodes)
-                    : is_one_switcher(report)
+                    : all.is_one_group && first->found.cause == YK_FAULT_SWITCHER_FAILED
                         ? describe_switcher(control, yk_problem_key(first), all, nodes)
                         : describe_cause(control, all, nodes);
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "control/core/alerts/alert_text.h"
+#include "control/core/model/hosts.h"
 
 #define SEPARATE_MAX 5 /* more problems of nodes that begin together are one alert */
 
@@ -262,35 +263,40 @@ static void move_group(struct yk_problem_report *report, struct group *group,
     *group = (struct group){0};
 }
 
+/* Which groups become one report if enough of them begin together. */
+enum merging { MERGE_OFFLINE, MERGE_ANY };
+
 /* One cause, such as a dead network switch, is not noticed everywhere in the same second. So
  * problems that have lasted half the time count as having begun together. */
-static bool is_together(const struct yk_reports *reports, const struct group *group)
+static bool is_together(const struct yk_reports *reports, const struct group *group,
+                        enum merging merging)
 {
-    return group->down >= reports->after / 2 && group->members[0]->found.subject == YK_SUBJECT_NODE;
+    return group->down >= reports->after / 2 &&
+           group->members[0]->found.subject == YK_SUBJECT_NODE &&
+           (merging == MERGE_ANY || group->members[0]->found.is_offline);
 }
 
 static void open_together(struct yk_control *control, struct yk_reports *reports,
-                          struct group *groups, size_t count)
+                          struct group *groups, size_t count, enum merging merging)
 {
     size_t causes = 0, members = 0;
     bool is_due = false;
 
     for (size_t i = 0; i < count; i++) {
-        if (is_together(reports, &groups[i])) {
+        if (is_together(reports, &groups[i], merging)) {
             causes++;
             members += groups[i].count;
             is_due = is_due || groups[i].down >= reports->after;
         }
     }
-    /* If no node is heard at all, even two causes point to the server's side. */
-    if (causes <= (control->observer.site.peers.live_count > 0 ? SEPARATE_MAX : 1) || !is_due) {
+    if (causes <= (merging == MERGE_ANY ? SEPARATE_MAX : 1) || !is_due) {
         return;
     }
 
     struct yk_problem_report *report = new_report(yk_control_next_request(control), members);
 
     for (size_t i = 0; i < count; i++) {
-        if (is_together(reports, &groups[i])) {
+        if (is_together(reports, &groups[i], merging)) {
             move_group(report, &groups[i], reports->outlet);
         }
     }
@@ -312,9 +318,11 @@ static void open_due(struct yk_control *control, struct yk_reports *reports,
         }
     }
     count = find_groups(groups, candidates, count, reports->outlet);
-    /* The log keeps causes apart, unless the server itself may be the one that is cut off. */
-    if (reports->outlet == YK_OUTLET_ALERTS || control->observer.site.peers.live_count == 0) {
-        open_together(control, reports, groups, count);
+    if (yk_lacks_other_hosts(control)) { /* the server itself may be the one that is cut off */
+        open_together(control, reports, groups, count, MERGE_OFFLINE);
+    }
+    if (reports->outlet == YK_OUTLET_ALERTS) { /* the log keeps other causes apart */
+        open_together(control, reports, groups, count, MERGE_ANY);
     }
     for (size_t i = 0, opened = 0; i < count && opened < reports->burst; i++) {
         if (groups[i].down >= reports->after || groups[i].is_urgent) {

@@ -1,6 +1,7 @@
 #include "control/core/model/hosts.h"
 
 #include "core/wire/scanner.h"
+#include "diagnosis/location.h"
 
 #define HOSTS "hosts"
 
@@ -80,6 +81,17 @@ void yk_host_set_removed(struct yk_control *control, const struct yk_device *dev
 
     json_object_set_new(yk_records(control, HOSTS), id, record);
     yk_record_save(control, HOSTS, id);
+}
+
+bool yk_lacks_other_hosts(const struct yk_control *control)
+{
+    const struct yk_peers *peers = &control->observer.site.peers;
+    const struct yk_peer *first = yk_peers_next_live(peers, nullptr), *peer = first;
+
+    while (peer != nullptr && (peer == first || yk_same_host(peer, first))) {
+        peer = yk_peers_next_live(peers, peer);
+    }
+    return peer == nullptr;
 }
 
 struct yk_refused yk_control_why_unheard(const struct yk_control *control, const struct yk_id *id)

@@ -19,6 +19,8 @@ const char *yk_host_of(const struct yk_control *control, const char *id);
 bool yk_is_removed(const struct yk_control *control, const char *id);
 void yk_host_set_removed(struct yk_control *control, const struct yk_device *device,
                          bool is_removed);
+/* True when at most one host is heard, which is then usually the server's own. */
+bool yk_lacks_other_hosts(const struct yk_control *control);
 /* yk_site_why_unheard, also for a device that was not heard since the start. */
 struct yk_refused yk_control_why_unheard(const struct yk_control *control, const struct yk_id *id);
 /* True if an offline device's host sends with another key. Then fills the empty `trouble`. */
