@@ -100,6 +100,20 @@ START_TEST(an_outage_is_one_entry_with_every_screen_that_it_affected)
 }
 END_TEST
 
+START_TEST(the_start_of_a_screen_is_not_the_cause_of_its_outage)
+{
+    open_site();
+    flap("tv-1", 1, 8 * YK_SECOND, 0);
+    bar_node("tv-1")->is_deaf = true; /* it has yet to hear its source */
+    pass(4 * YK_SECOND);
+    bar_node("tv-1")->is_deaf = false;
+    pass(LOGGED + ENDED);
+    ENTRIES("root", "offline tv-1 / tv-1 ended");
+    ck_assert_str_eq(yk_text_of(newest_entry, "summary"), "screen TV 1 in Bar: offline");
+    POSTED("problem offline tv-1 / tv-1, resolved offline tv-1 / tv-1");
+}
+END_TEST
+
 START_TEST(an_entry_says_whether_a_picture_remained)
 {
     const json_t *problem;
@@ -761,6 +775,7 @@ int main(void)
 {
     const TTest *const tests[] = {
         an_outage_is_one_entry_with_every_screen_that_it_affected,
+        the_start_of_a_screen_is_not_the_cause_of_its_outage,
         an_entry_says_whether_a_picture_remained,
         only_operators_and_admins_get_the_address_of_a_host,
         an_entry_continues_across_a_kill_and_ends_if_the_problem_did_meanwhile,

@@ -187,6 +187,26 @@ static void forgive_restart(struct yk_tracked *problem)
     problem->is_restart = false;
 }
 
+/* A node that returns has the faults of a start at first. A report that is due then is about its
+ * outage. */
+static void recall_outage(const struct yk_tracker *tracker, struct yk_tracked *problem, yk_time now)
+{
+    struct yk_alert_finding *found = &problem->found;
+    struct yk_outage *outage = &problem->outage;
+
+    if (yk_fault_info(found->fault)->impact == YK_IMPACT_OFFLINE) {
+        *outage = (struct yk_outage){now + tracker->settle_time, found->fault, found->cause,
+                                     found->group, found->is_offline};
+    } else if (found->state == YK_PROBLEM_SETTLING && problem->state == YK_PROBLEM_FAILING &&
+               now < outage->until) {
+        found->fault = outage->fault;
+        found->cause = outage->cause;
+        found->own_remedy = nullptr;
+        found->group = outage->group;
+        found->is_offline = outage->is_offline;
+    }
+}
+
 static void advance(const struct yk_tracker *tracker, struct yk_tracked *problem, yk_time now)
 {
     enum yk_problem_state next = problem->found.state;
@@ -234,6 +254,7 @@ void yk_tracker_end(struct yk_tracker *tracker, yk_time now)
         }
     }
     for (size_t i = tracker->count; i-- > 0;) {
+        recall_outage(tracker, tracker->list[i], now);
         advance(tracker, tracker->list[i], now);
         if (!is_worth_keeping(tracker->list[i], now)) {
             forget(tracker, i);

@@ -58,9 +58,18 @@ struct yk_alert_tally {
     yk_time down;  /* their total duration */
 };
 
+/* The finding of the last survey in which a node or its appliance was offline. */
+struct yk_outage {
+    yk_time until; /* it explains a start of the node before this time */
+    enum yk_fault fault, cause;
+    struct yk_problem_label group;
+    bool is_offline;
+};
+
 struct yk_tracked {
     json_t *key; /* a YK_NODE_KEY, or another string with a space for other subjects */
     struct yk_alert_finding found;
+    struct yk_outage outage;
     enum yk_problem_state state;
     yk_time failed_at, recovered_at; /* most recently */
     yk_time busy_at;                 /* the last survey in which it was not idle */
