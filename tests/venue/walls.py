@@ -8,6 +8,7 @@ import agent
 import case
 from appliance_rack import Rack
 from case import equal, exits, true
+from control import Control
 from installer import Installer
 from lab import wait_for
 
@@ -216,3 +217,20 @@ def test_a_receiver_that_ignores_or_lacks_the_layout_says_so(lab):
     wait_for("the fault", lambda: server.nodes()["stuck"]["faults"] == ["wall-failed"])
     has(exits(server.yoke("why", "stuck"), 1, "why"), "[wall-failed]")
     has(server.yoke("why", "good"), "row 1, column 2 (stuck) has a fault")
+
+
+def test_a_replaced_tile_returns_with_the_whole_picture_and_without_its_name(lab):
+    desk, _, old, _ = site(lab, "left", "right", "spare")
+    control = Control(desk.host).start()
+    control.wait_heard("sat", "left", "right", "spare")
+    control.call("PUT", "/screens/right", {"name": "Patio"})
+    control.call("POST", "/switch", {"screens": ["left", "right"], "source": "sat", "wall": "1x2"})
+    old.wait_status("has its name", lambda status: status["self"]["name"] == "Patio")
+    wait_for("the wall", lambda: sorted(tiles(desk)) == ["left", "right"])
+    old.stop()
+    control.wait_heard("right", heard=False)
+    control.call("PUT", "/screens/spare", {"replaces": "right"})
+    old.start()
+    old.wait_status("has lost its name", lambda status: status["self"]["name"] == "right")
+    wait_for("only the wall has tiles", lambda: sorted(tiles(desk)) == ["left", "spare"], explain=lambda: tiles(desk))
+    equal([wall["screens"] for wall in control.call("GET", "/state")["walls"]], [["left", "spare"]], "the walls")

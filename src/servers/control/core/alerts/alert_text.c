@@ -7,6 +7,7 @@
 #include "control/core/model/hosts.h"
 #include "control/core/model/outages.h"
 #include "control/core/model/verdicts.h"
+#include "control/core/switching/replacing.h"
 #include "diagnosis/location.h"
 
 #define NAMES_MAX 8      /* in a sentence; the members have all */
@@ -358,7 +359,7 @@ void yk_alert_start_text(char out[YK_REFUSAL_MAX], const json_t *alert)
 }
 
 static void append_removed(char out[YK_REFUSAL_MAX], const struct yk_control *control,
-                           const json_t *nodes)
+                           const json_t *nodes, bool with_successor)
 {
     json_t *removed = json_array();
     char names[NAMES_SIZE];
@@ -366,13 +367,15 @@ static void append_removed(char out[YK_REFUSAL_MAX], const struct yk_control *co
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const char *id = yk_text_of(json_array_get(nodes, i), "id");
 
-        if (yk_device_find(control, id) == NULL || yk_is_removed(control, id)) {
+        if ((yk_device_find(control, id) == NULL || yk_is_removed(control, id)) &&
+            yk_has_successor(control, id) == with_successor) {
             json_array_append(removed, json_array_get(nodes, i));
         }
     }
     if (json_array_size(removed) > 0) {
-        yk_append(out, YK_REFUSAL_MAX, "; ", "%s %s removed", list_names(names, removed),
-                  json_array_size(removed) == 1 ? "was" : "were");
+        yk_append(out, YK_REFUSAL_MAX, "; ", "%s %s %s", list_names(names, removed),
+                  json_array_size(removed) == 1 ? "was" : "were",
+                  with_successor ? "replaced" : "removed");
     }
     json_decref(removed);
 }
@@ -385,7 +388,8 @@ void yk_alert_end_text(char out[YK_REFUSAL_MAX], const struct yk_control *contro
     out[0] = 0;
     yk_append(out, YK_REFUSAL_MAX, "", "%s: %s", count > 0 ? "partly resolved" : "resolved",
               yk_text_of(alert, "summary"));
-    append_removed(out, control, json_object_get(alert, "nodes"));
+    append_removed(out, control, json_object_get(alert, "nodes"), true);
+    append_removed(out, control, json_object_get(alert, "nodes"), false);
     if (count > 0) {
         yk_append(out, YK_REFUSAL_MAX, "; ", "%zu of %zu devices still %s a problem", count,
                   json_array_size(json_object_get(alert, "nodes")), count == 1 ? "has" : "have");

@@ -409,6 +409,7 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     struct yk_device *device = yk_table_find(&control->devices, &peer->entry.id);
     char name[YK_NAME_BYTES_MAX + 1] = "";
     struct yk_traits before = {0};
+    bool has_successor = device == NULL && yk_has_successor(control, peer->entry.id.text);
 
     if (device != NULL && device->has_traits) {
         before = device->traits;
@@ -433,6 +434,10 @@ void yk_answers_announced(struct yk_control *control, const struct yk_peer *peer
     }
     note_settings(control, device, peer, name, &before);
     yk_tile_review(control, device, peer);
+    if (has_successor) { /* it still announces the name and the tile that it has handed over */
+        yk_name_yield(control, device);
+        yk_tile_drop(control, device);
+    }
     if (!device->is_heard) {
         device->is_heard = true;
         yk_desk_show_computer(control, device);
@@ -500,7 +505,7 @@ static void on_cannot_save(struct yk_control *control, const struct yk_frame *fr
     if (yk_cannot_save_event_read(frame, &site->receiver.decoder, &id, &ann) &&
         (peer = yk_peers_find(&site->peers, &id)) != NULL && yk_peer_is_silenced(peer) &&
         yk_device_find(control, id.text) == NULL &&
-        yk_record(control, "replaced", id.text) == NULL &&
+        yk_text_of(yk_record(control, "replaced", id.text), "device") == NULL &&
         (device = yk_device_add(control, &id)) != NULL) {
         device->position.is_unset = true;
         note_facts(control, device, peer);

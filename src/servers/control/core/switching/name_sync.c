@@ -1,5 +1,6 @@
 #include "control/core/switching/name_sync.h"
 
+#include "base/name.h"
 #include "control/core/model/desks.h"
 #include "control/core/switching/setting_sender.h"
 #include "diagnosis/desk.h"
@@ -101,6 +102,24 @@ static void sync_node(struct yk_control *control, struct yk_device *device)
     } else if (order > 0 && stored.stamps[NAME] != 0 &&
                (newness > 0 || (newness == 0 && !yk_setting_in(state->asked, NAME)))) {
         yk_settings_ask(control, device, &stored);
+    }
+}
+
+void yk_name_yield(struct yk_control *control, struct yk_device *device)
+{
+    struct yk_device **at = yk_devices_in_order(control);
+
+    while (*at != nullptr && (*at == device || (*at)->role != device->role ||
+                              !yk_name_equal(yk_device_name(*at), yk_device_name(device)))) {
+        at++;
+    }
+    if (*at != nullptr) {
+        json_t *settings =
+            device->settings != nullptr ? json_deep_copy(device->settings) : json_object();
+
+        write_name(control, device, settings, yk_device_id(device));
+        store(control, device, settings);
+        sync_node(control, device);
     }
 }
 

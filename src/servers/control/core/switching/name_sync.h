@@ -12,5 +12,7 @@ void yk_name_sync(struct yk_control *control, struct yk_device *device);
 /* Logs that the device was renamed past control. It owns `who`. */
 void yk_name_log(struct yk_control *control, const struct yk_device *device, json_t *who,
                  const char *earlier);
+/* Names the device after its ID if another one has its name. */
+void yk_name_yield(struct yk_control *control, struct yk_device *device);
 /* Removes the stored name of a device that has a settings record. Sends nothing to its node. */
 void yk_name_forget(struct yk_control *control, struct yk_device *device);

@@ -21,6 +21,8 @@ void yk_hand_over_finish(struct yk_call *call);
 /* Instead of that, adds {SCREEN: bits} of the settings that it would refuse to `refused`. */
 void yk_hand_over_check(struct yk_call *call, json_t *refused);
 
+/* True from a device's replacement until it returns as a new device. */
+bool yk_has_successor(const struct yk_control *control, const char *id);
 /* The agent of a removed appliance goes on announcing itself. True while it has to be ignored:
  * until the appliance works again, or the node drives another one. */
 bool yk_stays_replaced(struct yk_control *control, const struct yk_peer *peer);
