@@ -47,10 +47,25 @@ void yk_lost_screens_record(struct yk_call *call, const char *owner, const json_
     after.rooms = json_object_get(account, "rooms");
     json_object_foreach (yk_records(call->control, YK_SCHEDULES), name, record) {
         if (yk_text_is(yk_text_of(record, "owner"), owner)) {
-            json_object_set_new(yk_call_edit(call, YK_SCHEDULES, name), YK_LOST_SCREENS,
-                                find_lost(record, before, after));
+            json_t *edited = yk_call_edit(call, YK_SCHEDULES, name);
+            json_t *lost = find_lost(record, before, after);
+
+            json_object_del(edited, "deleted_room");
+            if (yk_text_is(call->table, "rooms") &&
+                (json_object_size(lost) > 0 || json_array_size(after.rooms) == 0)) {
+                json_object_set_new(edited, "deleted_room", json_string(call->name));
+            }
+            json_object_set_new(edited, YK_LOST_SCREENS, lost);
         }
     }
+}
+
+const char *yk_lost_room(const struct yk_control *control, const struct yk_schedule *schedule)
+{
+    const json_t *record = yk_record(control, YK_SCHEDULES, schedule->name);
+
+    return json_object_get(record, YK_LOST_SCREENS) != nullptr ? yk_text_of(record, "deleted_room")
+                                                               : nullptr;
 }
 
 void yk_lost_screens_hand_over(struct yk_call *call, const char *gone, const char *successor)

@@ -279,6 +279,11 @@ json_t *yk_schedule_obstacle(struct yk_control *control, const struct yk_schedul
                             rights.rank == YK_RANK_NONE ? "no longer has an account"
                                                         : "may no longer schedule this preset");
     }
+    if (!has_preset && yk_lost_room(control, schedule) != NULL) {
+        return json_sprintf("the room %s of its owner %s no longer exists; %s",
+                            yk_lost_room(control, schedule), schedule->owner_name,
+                            YK_LOST_SCREENS_REMEDY);
+    }
     if (!has_preset) { /* the owner reads this, and must not learn the device's name */
         return json_sprintf("its preset uses a device that is not available in the rooms of its "
                             "owner %s; make that device available there, or change the preset",

@@ -3,7 +3,7 @@
  *   schedules      NAME: salvo, owner, enabled, days or date, times, night_until, except, serial,
  *                  and from_ms: when its timing was set or it was enabled; earlier occurrences do
  *                  not count; exception_dates and added: see exception_dates.h;
- *                  lost_screens: see lost_screens.h
+ *                  lost_screens and deleted_room: see lost_screens.h
  *   schedule_runs  SERIAL: handled (spans of local time, valid for this from_ms), last,
  *                  past: see history.h; incomplete: the `screens` that the last run was refused
  *                  for, and the request `since` which no further screen was;
