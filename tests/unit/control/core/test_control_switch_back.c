@@ -237,9 +237,20 @@ START_TEST(an_undo_does_not_return_to_a_finished_presentation)
     stop();
     restart();
     ALL_SHOW("news sat sat");
-    call("marc POST /undo {}");
+    CALL("marc POST /undo {}", "tv-1>sat saved");
     ALL_SHOW("sat sat sat");
     ANSWER(bar_call("anna POST /undo {'request':%lld}", own), "tv-1>sat saved");
+    ALL_SHOW("sat sat sat");
+}
+END_TEST
+
+START_TEST(an_undo_returns_to_a_presentation_that_goes_on)
+{
+    open_talk();
+    call(SWITCH("marc", "tv-1", "news"));
+    CALL("marc POST /undo {}", "tv-1>pc saved");
+    ALL_SHOW("pc sat sat");
+    stop();
     ALL_SHOW("sat sat sat");
 }
 END_TEST
@@ -424,6 +435,7 @@ int main(void)
                                   the_presenter_needs_no_account_any_more,
                                   an_offline_screen_goes_back_when_it_returns,
                                   an_undo_does_not_return_to_a_finished_presentation,
+                                  an_undo_returns_to_a_presentation_that_goes_on,
                                   a_second_switch_to_it_keeps_the_way_back,
                                   another_accounts_lock_holds_its_screen_until_it_ends,
                                   a_lock_holds_a_whole_wall,

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "control/core/calls/handlers.h"
+#include "control/core/calls/switch_back.h"
 #include "control/core/calls/views.h"
 #include "control/core/model/preset_part.h"
 #include "control/core/switching/moves.h"
@@ -116,6 +117,9 @@ static void undo_step(struct yk_call *call, json_int_t request)
         const struct yk_position after = {.source =
                                               yk_id_from(json_string_value(json_array_get(way, 0))),
                                           .tile = yk_tile_from(json_array_get(way, 2))};
+
+        yk_switch_back_shortcut(call->control, &before);
+
         struct yk_switch_line *line = add_way_back(call, undo, id, &after, &before);
 
         if (line != NULL) {
