@@ -24,6 +24,10 @@ def add_tablet(venue):
     return lambda: sorted(source["name"] for source in tablet.call("GET", "/state")["sources"])
 
 
+def names_of(venue):
+    return {device["name"] for device in venue.control.devices().values()}
+
+
 def id_named(venue, name):
     return next(key for key, device in venue.control.devices().items() if device["name"] == name)
 
@@ -125,6 +129,37 @@ def test_an_import_asks_where_its_transmitters_are_available(lab):
         admin.does(SUBMIT, answer="Done Imported 3 appliances")
     wanted = ["Satellite 1", "Satellite 2", "Sky 1", "Sky 2"]
     wait_for("the transmitters on the tablet", lambda: sources() == wanted, explain=sources)
+
+
+def test_an_import_also_offers_a_transmitter_where_it_is_shown(lab):
+    venue, _ = open_bar(lab)
+    add_tablet(venue)
+    rack = Rack(lab.host("rack"))
+    rack.encoder(channel=1, name="Sky 1")
+    rack.encoder(channel=2, name="Sky 2")
+    receiver = rack.decoder(channel=2, name="Left")
+    with venue.page("admin") as admin:
+        admin.tab("devices")
+        add(admin, "Appliances")
+        admin.keys("10.78.0.0/29", "Enter")
+        admin.wait_text("dialog[open]", "New transmitters are available in")
+        choose(admin, "Bar", field("room"))
+        write(admin, f"[aria-label='Room of {receiver.address}']", "Patio")
+        admin.does(SUBMIT, answer="Done Imported 3 appliances Sky 2 is also available in Patio, where a TV shows it.")
+        keep(admin, "offer-import-shown")
+        wait_for("the appliances", lambda: {"Sky 1", "Sky 2", "Left"} <= names_of(venue))
+        left, first, second = (id_named(venue, name) for name in ("Left", "Sky 1", "Sky 2"))
+        equal([rooms_of(venue, source)[0] for source in (first, second)], [["Bar"], ["Bar", "Patio"]], "the rooms")
+
+        venue.put("rooms", "Patio", sources=[first, second])
+        admin.tab("screens")
+        admin.wait_text(f"[data-screen={left}]", "Sky 2")
+        admin.switch(first, left, answer="Done Sky 1 on 1 screen")
+        admin.does("Undo", answer="Done Undone")
+        admin.switch(first, left, answer="Done Sky 1 on 1 screen")
+        venue.put("rooms", "Patio", sources=[first])
+        admin.does("Undo", answer="Sky 2 is not available in this room (see Devices > Available in)")
+        keep(admin, "offer-refusal")
 
 
 def test_a_first_tablet_gets_the_earlier_sources_in_one_step(lab):

@@ -252,6 +252,27 @@ def test_rooms_numbers_and_new_names_go_to_control(lab: Lab) -> None:
     equal(control.devices()["bar-3"]["room"], "Patio", "--room")
 
 
+def test_a_transmitter_stays_available_where_it_is_shown(lab: Lab) -> None:
+    server, _ = small_bar(lab)
+    control = server.start_control()
+    sheet = SMALL.replace("bar,8", "Patio,8")
+
+    def offered() -> dict[str, list[str]]:
+        return {room["name"]: sorted(room["sources"]) for room in control.call("GET", "/state")["rooms"]}
+
+    server.add_sheet(sheet.replace("10.78.0.1,,", "10.78.0.1,Rack,"))
+    equal(offered(), {"Bar": [], "Patio": []}, "transmitters without a room")
+    sheet = sheet.replace(",,", ",Bar,")
+    note = 'also available: news, in the room "Patio", where a receiver shows it'
+    for options in (["--dry-run"], []):
+        lines = server.add_sheet(sheet, *options).out.splitlines()
+        equal([line for line in lines if line.startswith("also")], [note], "the summary")
+    equal(offered(), {"Bar": ["news", "sky"], "Patio": ["news"]}, "transmitters that the import limits")
+    control.call("PUT", "/rooms/Patio", {"sources": []})
+    server.add_sheet(sheet)
+    equal(offered(), {"Bar": ["news", "sky"], "Patio": []}, "a transmitter that an admin has taken from a room")
+
+
 def test_adding_a_source_without_a_room_says_who_cannot_use_it(lab: Lab) -> None:
     server, rack = small_bar(lab)
     control = server.start_control()

@@ -25,7 +25,11 @@ function roomsWithDesk(source) {
  * Unlike an edit of a room, this works before the server has heard the sources.
  * @param {string[]} ids
  * @param {string | null} room null: all
- * @returns {Promise<FormAnswer>}
+ * @param {{devices?: object[], dry?: boolean}} [more] further items and members of the call
+ * @returns {Promise<FormAnswer & {also_offered?: {source: string, room: string}[]}>}
  */
-const offerNewSources = (ids, room) =>
-  api("PUT", "/devices", { devices: ids.map((id) => ({ id, role: "source", room, everywhere: room === null })) });
+const offerNewSources = (ids, room, { devices = [], dry } = {}) =>
+  api("PUT", "/devices", {
+    dry,
+    devices: [...ids.map((id) => ({ id, role: "source", room, everywhere: room === null })), ...devices],
+  });

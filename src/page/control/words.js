@@ -272,6 +272,7 @@ function refusalText(line) {
     return screen?.look === "unreached" ? "offline, try again when it reconnects" : "no response yet";
   case "forbidden":
     return isSettingResult(line) ? given : line.source ? sourceName(line.source) + " is not available in this room"
+        + (maySetUp() ? " (see Devices > Available in)" : "")
       : room ? `${nameText(model.me.account)} has no access to ${nameText(room)}` : given;
   default:
     return REJECTION_TEXTS.get(line.reason) ?? given;

@@ -1,4 +1,5 @@
 /* add --csv: checks every row of a spreadsheet, then adds and updates all appliances or none. */
+#include "cli/control/client.h"
 #include "command/print.h"
 #include "command/result.h"
 #include "config/folder.h"
@@ -143,11 +144,14 @@ static bool check_placements(struct yk_import *import, struct yk_placements *pla
 {
     for (size_t i = 0; i < import->roster.count; i++) {
         const struct yk_import_item *item = &import->items[i];
+        const struct yk_id *source = yk_import_find_source(import->items, import->roster.count,
+                                                           &import->inventory, item->channel);
+        const char *shows = item->role == YK_ROLE_CONSUMER && source != NULL ? source->text : NULL;
 
         if (item->place != YK_IMPORT_INVALID && item->role != YK_ROLE_NONE) {
             yk_placements_add(placements,
                               (struct yk_placement){item->row->id.text, item->role, item->row->room,
-                                                    item->row->number, item->row});
+                                                    item->row->number, item->row, shows});
         }
     }
     return yk_placements_check(placements, refuse_placement, &import->roster, why) ||
@@ -339,8 +343,15 @@ static void report_rows(const struct yk_import *import)
 static void report_placements(const struct yk_import *import,
                               const struct yk_placements *placements)
 {
+    const json_t *also;
+    size_t i;
+
     if (import->options->dry_run) {
         yk_placements_preview(placements);
+    }
+    json_array_foreach (placements->also_offered, i, also) {
+        yk_print(stdout, "also available: %s, in the room \"%s\", where a receiver shows it",
+                 yk_client_text(also, "source", ""), yk_client_text(also, "room", ""));
     }
     if (placements->count > 0 && placements->state == NULL) {
         yk_print_error("warning: rooms and numbers %s applied, because no control server runs "

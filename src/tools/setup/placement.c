@@ -33,6 +33,7 @@ void yk_placements_open(struct yk_placements *placements)
 void yk_placements_free(struct yk_placements *placements)
 {
     json_decref(placements->state);
+    json_decref(placements->also_offered);
     free(placements->list);
     *placements = (struct yk_placements){0};
 }
@@ -74,10 +75,11 @@ static json_t *send_all(const struct yk_placements *placements, bool is_dry, str
         const struct yk_placement *placement = &placements->list[i];
 
         json_array_append_new(
-            devices, json_pack("{s:s, s:s, s:s*, s:o*}", "id", placement->id, "role",
-                               yk_appliance_role_word(placement->role), "room",
-                               placement->room[0] != '\0' ? placement->room : NULL, "number",
-                               placement->number != 0 ? json_integer(placement->number) : NULL));
+            devices,
+            json_pack("{s:s, s:s*, s:s, s:s*, s:o*}", "id", placement->id, "shows",
+                      placement->shows, "role", yk_appliance_role_word(placement->role), "room",
+                      placement->room[0] != '\0' ? placement->room : NULL, "number",
+                      placement->number != 0 ? json_integer(placement->number) : NULL));
     }
     return yk_client_ask("PUT", "/devices",
                          json_pack("{s:o, s:b}", "devices", devices, "dry", is_dry), why);
@@ -106,6 +108,7 @@ bool yk_placements_check(struct yk_placements *placements,
         }
     }
     response = send_all(placements, true, why);
+    placements->also_offered = json_incref(json_object_get(response, "also_offered"));
     json_array_foreach (json_object_get(response, "problems"), i, problem) {
         size_t index = (size_t)json_integer_value(json_object_get(problem, "index"));
 

@@ -13,12 +13,14 @@ struct yk_placement {
     const char *room; /* "": unchanged */
     int number;       /* 0: unchanged */
     const void *owner;
+    const char *shows; /* the ID of a receiver's transmitter; NULL: not known */
 };
 
 struct yk_placements {
     json_t *state; /* the server's response to GET /state; NULL: none runs on this host */
     size_t count;
     struct yk_placement *list;
+    json_t *also_offered; /* as in the server's response to the check */
 };
 
 /* Fetches the server's state. The caller frees `placements`. */

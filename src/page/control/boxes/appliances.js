@@ -117,7 +117,16 @@ const boxAppliances = (() => {
       : { namedLater: named.filter(({ name }) => shared.includes(name.value.trim())) };
   }
 
-  /** @type {(rows: ReviewRow[], ids: string[], namedLater: ReviewRow[], availability: Availability) => Promise<FormAnswer>} */
+  /** @type {(receiver: ReviewRow) => (row: ReviewRow) => boolean} in Flexible mode, the channels found may be old numbers */
+  const isShownBy = (receiver) => (row) =>
+    isNewSource(row) &&
+    mode.value !== "flexible" &&
+    (row.appliance.channel ?? Number(row.channel.value)) === receiver.appliance.channel;
+
+  /**
+   * Without an error, `text` names the further rooms that transmitters have got.
+   * @type {(rows: ReviewRow[], ids: string[], namedLater: ReviewRow[], availability: Availability) => Promise<FormAnswer>}
+   */
   async function assignPlaces(rows, ids, namedLater, availability) {
     const devices = rows
       .map(({ name, room, role }, index) => ({
@@ -125,6 +134,7 @@ const boxAppliances = (() => {
         role: "screen",
         room: (role.value === "screen" && room.value.trim()) || null,
         name: namedLater.includes(rows[index]) ? name.value : null,
+        shows: ids[rows.findIndex(isShownBy(rows[index]))],
       }))
       .filter(({ name, room }) => name || room);
     const answers = [devices.length > 0 ? await api("PUT", "/devices", { devices }) : {}];
@@ -134,8 +144,15 @@ const boxAppliances = (() => {
         answers.push(await moveScreen(screen, null));
       }
     }
-    answers.push(await availability.offer(ids.filter((_, index) => isNewSource(rows[index]))));
-    return answers.find(({ error }) => error) ?? {};
+    const sources = ids.filter((_, index) => isNewSource(rows[index]));
+    const { also_offered: also = [] } = await availability.offer(sources, { devices, dry: true });
+    const nameOf = (/** @type {string} */ id) =>
+      nameText(rows[ids.indexOf(id)].name.value.trim() || rows[ids.indexOf(id)].appliance.id);
+    const notes = also.map(
+      ({ source, room }) => `${nameOf(source)} is also available in ${nameText(room)}, where a TV shows it.`,
+    );
+    answers.push(await availability.offer(sources, { devices }));
+    return answers.find(({ error }) => error) ?? { text: notes.join("\n") };
   }
 
   /** @type {(box: string, rows: ReviewRow[], isForced: boolean, availability: Availability) => Promise<FormAnswer>} */
@@ -162,7 +179,7 @@ const boxAppliances = (() => {
       return { ...answer, field: (lacksChannel ? row.channel : row?.name)?.dataset.member };
     }
     const rooms = await assignPlaces(rows, idsOf(answer.imported), namedLater, availability);
-    const remaining = rooms.error ? `Check their rooms and names under Devices. ${sentence(rooms.text)}` : "";
+    const remaining = rooms.error ? `Check their rooms and names under Devices. ${sentence(rooms.text)}` : rooms.text;
     say("Imported " + count(rows.length, "appliance"), remaining, rooms.error ? "bad" : "good");
     rows.forEach(({ appliance }) => drafts.delete(appliance.mac ?? appliance.host));
     boxPanel.reload();

@@ -39,8 +39,8 @@ function availabilityField({ label = "Available in", isPrivate = false, isOption
   select.addEventListener("change", explain);
   explain();
   setNeeded(true);
-  /** @type {(ids: string[]) => Promise<FormAnswer>} */
-  const offer = async (ids) => (isChosen() ? offerNewSources(ids, room()) : {});
+  /** @type {(ids: string[], more?: Parameters<typeof offerNewSources>[2]) => ReturnType<typeof offerNewSources>} */
+  const offer = async (ids, more) => (isChosen() ? offerNewSources(ids, room(), more) : {});
   return {
     root,
     setNeeded,

@@ -13,6 +13,10 @@
     "anyone on the network can then watch"
 #define DEVICES(items) "root PUT /devices {'devices':[" items "]}"
 #define SCREEN(id, more) "{'id':'" id "','role':'screen'," more "}"
+/* Two screens in the room Deck show the source. */
+#define SHOWN(id, more)                                                  \
+    DEVICES(SCREEN("tv-1", "'room':'Deck','shows':'" id "'") "," SCREEN( \
+        "patio", "'room':'deck','shows':'" id "'") ",{'id':'" id "','role':'source'," more "}")
 
 static void make_appliance(const char *id, const char *address, const char *media)
 {
@@ -385,6 +389,20 @@ START_TEST(an_import_sets_rooms_and_numbers_and_can_be_repeated)
 }
 END_TEST
 
+START_TEST(an_import_that_limits_a_source_to_a_room_adds_those_that_show_it)
+{
+    open_rack();
+    CALL(SHOWN("sat", "'everywhere':true"), "ok");
+    CALL(SHOWN("sky", "'room':null"), "ok");
+    STATE("root", "rooms", "sources", "[] []");
+    CALL(SHOWN("sky", "'room':'Bar'"), "ok");
+    STATE("root", "rooms", "sources", "[\"sky\"] [\"sky\"]");
+    CALL("root PUT /rooms/Deck {'sources':[]}", "ok");
+    CALL(SHOWN("sky", "'room':'Bar'"), "ok");
+    STATE("root", "rooms", "sources", "[\"sky\"] []");
+}
+END_TEST
+
 START_TEST(an_import_lists_all_problems_and_changes_nothing)
 {
     const json_t *problems;
@@ -509,6 +527,7 @@ int main(void)
         nothing_is_replaceable_until_a_new_server_has_listened,
         a_stream_learns_of_a_new_spare,
         an_import_sets_rooms_and_numbers_and_can_be_repeated,
+        an_import_that_limits_a_source_to_a_room_adds_those_that_show_it,
         an_import_lists_all_problems_and_changes_nothing,
         a_list_of_devices_gives_names_that_only_other_rooms_may_share,
         a_device_that_is_in_use_is_no_spare,
