@@ -178,6 +178,24 @@ def test_a_refused_setting_is_never_done(lab: Lab) -> None:
         admin.wait_answer("Saved, but check 1 screen Bar TV 3: Not confirmed by the device")
 
 
+def test_a_switch_is_done_only_when_the_receiver_has_it(lab: Lab) -> None:
+    bar = Bar(lab)
+    with bar.venue.page("admin", "admin", size=SIZES[1]) as admin:
+        admin.wait("the receiver plays", lambda: admin.run("return model.screens.get('tv-3').playing") == "sky-2")
+        admin.select("tv-3")
+        admin.run(
+            "const shown = say; window.severities = []; say = (...all) => (severities.push(all[2]), shown(...all))"
+        )
+        bar.rack.unplug(bar.boxes["tv-3"])
+        admin.press("[data-source=sky-1]")
+        admin.wait_text("[data-screen=tv-3]", "Screen offline")
+        admin.wait_answer("Bar TV 3: offline, will switch when it reconnects")
+        equal(admin.run("return severities.includes('good')"), False, "success while it is unplugged")
+        bar.rack.plug(bar.boxes["tv-3"])
+        admin.wait_answer("Done Sky 1 on 1 screen")
+        equal(bar.boxes["tv-3"].channel, 1, "the receiver's channel")
+
+
 def test_a_rack_with_three_faults_names_each_box(lab: Lab) -> None:
     bar = Bar(lab)
     with bar.venue.page("admin", "admin", size=SIZES[1]) as admin:

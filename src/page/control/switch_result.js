@@ -1,7 +1,7 @@
 // switch_result.js - shows the result of the last switch in the toast, and keeps it current.
 
 /**
- * @typedef {Line & {outcome: string, verdict?: {node: string} | null, offline?: string, off?: boolean, caution?: Caution,
+ * @typedef {Line & {outcome: string, verdict?: {node: string, code: string} | null, offline?: string, off?: boolean, caution?: Caution,
  *   holder?: string, blocked_by?: string}} ResultLine
  * @typedef {{request: number, lines: ResultLine[], title?: string, isUndo?: boolean, mayUndo?: boolean}} SwitchResult
  */
@@ -17,13 +17,15 @@ let lastSwitch = { request: 0, lines: [] };
 /** @param {SwitchResult} result */
 function reportOutcome(result) {
   const { bold, text, severity, offer } = outcomeOf(result);
-  return say(
-    bold,
-    text,
-    severity,
-    offer,
-    result.mayUndo && hasUndoStep(result.lines) && { label: "Undo", isUndo: true, act: () => undo(result.request) },
-  );
+  const undoOffer = result.mayUndo &&
+    hasUndoStep(result.lines) && { label: "Undo", isUndo: true, act: () => undo(result.request) };
+  if (severity !== "good" || !result.lines.some(isUnderWay)) {
+    return say(bold, text, severity, offer, undoOffer);
+  }
+  const screens = screenCountText(directLines(result).map((/** @type {Line} */ line) => line.screen));
+  const said = say(result.isUndo ? "Undoing" : "Switching " + screens, text, "busy", undoOffer);
+  setTimeout(() => frame.said === said && unsay(), TOAST_MS); // a line that a later switch overtakes stays as it is
+  return said;
 }
 
 /** @param {SwitchResult} result */
@@ -46,7 +48,15 @@ function correctedLines(lines, row) {
     const { screen, verdict, offline, off, caution } = line;
     /** @type {ResultLine[]} */
     const parts = newer.get(screen)?.filter((/** @type {Line} */ part) => isPartOf(part, line)) ?? [];
-    return (parts.length > 0 ? parts : [line]).map((part) => ({ verdict, offline, off, caution, ...part }));
+    /** @type {(part: ResultLine) => ResultLine["verdict"]} */
+    const verdictOf = ({ outcome }) => (outcome === "active" && verdict?.code === "device-offline" ? null : verdict);
+    return (parts.length > 0 ? parts : [line]).map((part) => ({
+      verdict: verdictOf(part),
+      offline,
+      off,
+      caution,
+      ...part,
+    }));
   });
 }
 

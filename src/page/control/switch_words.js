@@ -86,7 +86,10 @@ function isChange({ set, was, source, before, tile, before_tile: beforeTile }) {
     : source !== before || !isSameTile(tile, beforeTile);
 }
 
-const hasUndoStep = (lines) => lines.some((line) => (isApplied(line) || line.outcome === "waiting") && isChange(line));
+const hasUndoStep = (lines) => lines.some((line) => (isApplied(line) || effectiveOutcome(line) === "waiting") && isChange(line));
+
+// The agent of a receiver saves a switch before it finds out whether the device responds.
+const isUnderWay = (line) => !isSettingResult(line) && ["saved", "pending"].includes(line.outcome) && Boolean(model.screens.get(line.screen)?.device);
 
 const HEADING_MAX = 24; // characters that fit in the toast
 

@@ -204,6 +204,9 @@ const cannotDecryptText = (screen, source) => `cannot decrypt ${sourceName(sourc
   ? `in a browser; ${encryptionRemedy(source, ENCRYPTIONS.site, "--reset encrypt")}`
   : `without yoke's own player; for another player, ${plainRemedy(source)}`);
 
+// A row of the log has the state of a receiver's agent, which keeps trying while the receiver is offline.
+const effectiveOutcome = (line) => line.reason === "device-offline" && !isSettingResult(line) ? "waiting" : line.outcome;
+
 // Why a line of a switch did not go, or null when it went.
 function refusalText(line) {
   const screen = model.screens.get(line.screen);
@@ -221,7 +224,7 @@ function refusalText(line) {
   if (line.reason === "other-key") {
     return "not reached, probably missed a key rotation";
   }
-  switch (line.outcome === "refused" ? line.reason : line.outcome) {
+  switch (line.outcome === "refused" ? line.reason : effectiveOutcome(line)) {
   case "saved": case "active": case "pending": case "skipped":
     return null;
   case "locked":

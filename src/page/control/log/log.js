@@ -148,7 +148,7 @@
   function failureText(line, isScheduled) {
     const texts = isSettingResult(line) ? { waiting: "offline, change queued", unanswered: "no response" }
       : { superseded: REJECTION_TEXTS.get("superseded"), waiting: "offline, switch queued", unanswered: "no response", pending: "no picture at the time" };
-    return line.outcome === "superseded" && line.text && isScheduled ? plain(line.text) : texts[line.outcome] ?? refusalText(line);
+    return line.outcome === "superseded" && line.text && isScheduled ? plain(line.text) : texts[effectiveOutcome(line)] ?? refusalText(line);
   }
 
   // [bold, small, severity]

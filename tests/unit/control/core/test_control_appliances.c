@@ -495,6 +495,21 @@ START_TEST(an_adopted_receiver_is_a_spare_only_for_a_screen_in_a_room)
 }
 END_TEST
 
+START_TEST(a_switch_to_a_receiver_that_was_just_unplugged_is_logged_with_that_reason)
+{
+    open_rack();
+    bar_node("tv-1")->driver = YK_REPORT_ERROR;
+    bar_node("tv-1")->fault = YK_FAULT_DEVICE_OFFLINE;
+    bar_wait(bar_call(SWITCH("anna", "tv-1", "sat")));
+    bar_pass(YK_SECOND);
+    ck_assert_str_eq(trace_answer(NEWEST_ROW("root")), "tv-1>sat error");
+    ck_assert_str_eq(trace_members(json_object_get(NEWEST_ROW("root"), "lines"), "reason"),
+                     "device-offline");
+    plug("tv-1", true);
+    ck_assert_str_eq(trace_answer(NEWEST_ROW("root")), "tv-1>sat active");
+}
+END_TEST
+
 START_TEST(a_switch_names_a_fault_of_the_screen_itself)
 {
     open_rack();
@@ -532,6 +547,7 @@ int main(void)
         a_list_of_devices_gives_names_that_only_other_rooms_may_share,
         a_device_that_is_in_use_is_no_spare,
         an_adopted_receiver_is_a_spare_only_for_a_screen_in_a_room,
+        a_switch_to_a_receiver_that_was_just_unplugged_is_logged_with_that_reason,
         a_switch_names_a_fault_of_the_screen_itself,
         NULL,
     };

@@ -258,7 +258,9 @@ static void note_state(struct yk_control *control, struct yk_device *screen,
             yk_control_locate(control, &verdict);
             yk_trouble_describe(&trouble, &control->observer.site, peer, &verdict, control->now);
         }
-        yk_switch_decide(screen->sent, result, NULL, yk_text_value(trouble.text));
+        yk_switch_decide(screen->sent, result,
+                         screen->is_unplugged ? yk_fault_info(YK_FAULT_DEVICE_OFFLINE)->code : NULL,
+                         yk_text_value(trouble.text));
     }
 }
 
