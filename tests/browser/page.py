@@ -37,6 +37,15 @@ def test_a_card_says_what_its_screen_shows_and_what_became_of_its_node(lab):
         wait_look(seen, "dec", "active")
 
 
+def test_it_says_since_when_it_has_listened(lab):
+    crowd_of(lab, 1, 1)
+    with page(Monitor(lab)) as seen:
+        seen.wait_text(".monitor-sums", "No problems")
+        seen.wait_text("#monitor-since", "HH:MM. Only nodes that were heard since then are listed.")
+        true(seen.text("#monitor-since").startswith("Listening since "), seen.text("#monitor-since"))
+        seen.audit()
+
+
 def test_a_screen_that_still_connects_is_neither_confirmed_nor_an_alarm(lab):
     crowd = crowd_of(lab, 1, 1)
     crowd.fail("tv-1", "pending", "connecting")

@@ -7,6 +7,12 @@ monitor.build(byId("tab-monitoring"), {
   showsNote: () => false,
   onRender: () => {
     document.title = (monitor.isCurrent ? monitor.verdict().text : "Not connected") + " - yoke";
+    if (monitor.state) {
+      const start = new Date(monitor.state.time * 1000 - monitor.state.up_ms);
+      const day = start.toLocaleDateString("en-GB", { day: "numeric", month: "long" });
+      const time = clockText(start.toLocaleTimeString("en-GB", { timeStyle: "short" }));
+      setText(byId("monitor-since"), `Listening since ${day}, ${time}. Only nodes that were heard since then are listed.`);
+    }
   },
 });
 monitor.setRunning(true);
