@@ -35,6 +35,19 @@ def test_a_first_time_presenter_is_led_and_warned(lab: Lab) -> None:
         look(anna, "first-tile", LAPTOP)
 
 
+def test_a_presenter_is_told_of_a_closed_browser(lab: Lab) -> None:
+    office = Office(lab)
+    office.add_laptop("laptop")
+    office.crowd.warn("board-left", "browser-closed")
+    with office.page("Anna", "staff", ["Board"], LAPTOP) as anna:
+        anna.wait_text("[data-screen=board-left]", "Browser closed")
+        ask(anna, "board-left", "board-right", says="Not showing for now: Board Left (Browser closed).")
+        anna.press("Cancel")
+        present(anna, "board-left", "board-right")
+        anna.wait_text("#presenting", "Not showing: Board Left (Browser closed).")
+        look(anna, "closed-browser", LAPTOP)
+
+
 def test_a_new_laptop_source_asks_for_its_room(lab: Lab) -> None:
     venue, box = Venue(lab, {}, []), BoxHost(lab, encoder=FAKE_ENCODER).boot()
     venue.control.call("POST", "/boxes", {"code": box.code, "name": "TV", "address": box.host.address})

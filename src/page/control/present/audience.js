@@ -13,7 +13,9 @@ const otherRoomsText = (screens) =>
 function absentScreensText(ids) {
   const reasonOf = (/** @type {string} */ id) => {
     const screen = model.screens.get(id);
-    return screen && faultOf(screen) ? faultLabel(screen) : (screen && tvStateOf(screen)?.label) || "Not confirmed";
+    return screen && faultOf(screen)
+      ? faultLabel(screen)
+      : (screen && (tvStateOf(screen) || screen.caution)?.label) || "Not confirmed";
   };
   return [...groupBy(ids, reasonOf)].map(([reason, own]) => `${screensText(own)} (${reason})`).join("; ");
 }
@@ -25,7 +27,8 @@ function absentScreensText(ids) {
  */
 function expectedAudienceTexts(audience, selected) {
   const ids = [...new Set([...selected, ...audience.screens])];
-  const isAbsent = (/** @type {ScreenView} */ screen) => !screen || isOff(screen) || screen.look === "unreached";
+  const isAbsent = (/** @type {ScreenView} */ screen) =>
+    !screen || isOff(screen) || screen.look === "unreached" || screen.caution?.code === "browser-closed";
   const absent = ids.filter((id) => isAbsent(model.screens.get(id)));
   const present = ids.filter((id) => !absent.includes(id));
   const shown = [screensText(present), otherRoomsText(audience.other_screens)].filter(Boolean).join("; ");
