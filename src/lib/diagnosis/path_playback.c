@@ -14,7 +14,7 @@ static bool check_driver(struct yk_walk *walk)
     const struct yk_path_facts *facts = walk->facts;
     const struct yk_node_verdict *verdict = &walk->checks->verdict;
     bool is_explained =
-        verdict->fault == YK_FAULT_USB_IN_USE || verdict->is_routed || verdict->remedy != nullptr;
+        verdict->fault == YK_FAULT_USB_IN_USE || verdict->is_routed || verdict->clue != YK_NO_CLUE;
     struct yk_trouble trouble = {0};
     struct yk_peer_text own;
 
@@ -76,7 +76,9 @@ static bool waits_for_stream(const struct yk_walk *walk)
 /* Other screens may already show what `measuring` would. */
 static const char *next_step(const struct yk_walk *walk, const char *measuring)
 {
-    return walk->checks->verdict.remedy != nullptr ? walk->checks->verdict.remedy : measuring;
+    const struct yk_node_verdict *verdict = &walk->checks->verdict;
+
+    return verdict->clue != YK_NO_CLUE ? yk_verdict_general_remedy(verdict) : measuring;
 }
 
 /* Reports what spoils a stream that arrives. */
@@ -127,7 +129,7 @@ static bool check_stream(struct yk_walk *walk)
             walk, "stream", next_step(walk, next),
             "no packets received in %s: %sa switch with IGMP snooping is not forwarding the "
             "stream, or this host's firewall drops it%s%s%s",
-            time, walk->checks->verdict.remedy != nullptr ? "" : "the source is not sending, ",
+            time, walk->checks->verdict.clue != YK_NO_CLUE ? "" : "the source is not sending, ",
             yk_peer_place(walk->producer).network != YK_OWN_NETWORK
                 ? "; it comes from another network, so check the multicast routes and its TTL"
                 : "",

@@ -163,7 +163,7 @@ static bool quote(const struct writer *writer, const struct yk_peer *peer,
     }
     PUT(writer, "%.*s", (int)(parts.cause_end - hidden), text + hidden);
     if (yk_verdict_replaces_advice(writer->verdict) || writer->verdict->is_routed ||
-        writer->verdict->remedy != nullptr) {
+        writer->verdict->clue != YK_NO_CLUE) {
         advise(writer, yk_verdict_remedy(writer->verdict).text);
     } else if (text[parts.cause_end] != '\0') {
         advise(writer, text + parts.cause_end + strlen("; "));
@@ -373,7 +373,7 @@ static bool describe_unmentioned(const struct writer *writer, const struct yk_pe
             owner != NULL ? owner->entry.id.text : "");
         writer->out->is_about_appliance = owner != NULL;
         writer->out->cause_at = owner != NULL ? strlen(peer->traits.device) + strlen(": ") : 0;
-    } else if (fault == YK_FAULT_SOURCE_UNREACHABLE && writer->verdict->remedy != nullptr) {
+    } else if (fault == YK_FAULT_SOURCE_UNREACHABLE && writer->verdict->clue != YK_NO_CLUE) {
         PUT(writer, "it does not hear %s", source_label(label, peers, &peer->pairing.producer));
     } else if (yk_fault_is(fault, YK_IS_OF_DISPLAY | YK_IS_UNMENTIONED) ||
                writer->verdict->is_from_screens) {

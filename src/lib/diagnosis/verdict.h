@@ -8,6 +8,9 @@
 /* Whether somebody has switched a screen's TV off. One that failed to switch is not "off". */
 enum yk_off { YK_OFF_NO, YK_OFF_BY_SETTING, YK_OFF_BY_REMOTE };
 
+/* What is known about a source that narrows a fault down, and so replaces its remedy. */
+enum yk_clue { YK_NO_CLUE, YK_ALL_LOSE, YK_OTHERS_RECEIVE, YK_SOURCE_RUNS, YK_SAME_ADDRESS };
+
 struct yk_node_verdict {
     enum yk_fault fault; /* YK_FAULT_NONE: healthy, and the next fifteen members are zero */
     enum yk_impact impact;
@@ -23,7 +26,7 @@ struct yk_node_verdict {
     bool is_source_unplugged;  /* it is inherited from an appliance that does not respond */
     enum yk_fault cause;       /* what explains the fault, such as a warning; or YK_FAULT_NONE */
     struct yk_id switcher;     /* that of `node`, if it has failed as a whole */
-    const char *remedy; /* static; replaces the table's if other screens narrow the cause down */
+    enum yk_clue clue;
     /* `node` is an appliance that only lacks its agent, so its picture probably continues. */
     bool is_uncontrolled;
     /* These three describe a screen with or without a fault. */
@@ -52,6 +55,8 @@ struct yk_node_verdict yk_verdict_of(const struct yk_peers *peers, const struct 
 /* The same from a live screen's own announcement alone, for a listener that cannot hear its source. */
 struct yk_node_verdict yk_verdict_without_source(const struct yk_peers *peers,
                                                  const struct yk_peer *screen);
+/* True if a node is running, although this observer has lost it or has never heard it. */
+bool yk_is_only_unheard(const struct yk_peers *peers, const struct yk_id *id);
 /* True when it should be counted or raise an alert: the fault of a TV that is off is only shown. */
 bool yk_verdict_is_problem(const struct yk_node_verdict *verdict);
 /* True when the display may not have followed the last power setting. */

@@ -22,7 +22,8 @@ static void set_cause(struct yk_alert_finding *finding, const struct yk_device *
 
     finding->fault = verdict->fault;
     finding->cause = yk_verdict_cause(verdict);
-    finding->own_remedy = verdict->remedy;
+    finding->own_remedy =
+        verdict->clue != YK_NO_CLUE ? yk_verdict_general_remedy(verdict) : nullptr;
     finding->group = yk_problem_group_key(&group);
 }
 
@@ -83,13 +84,12 @@ static void note_loss(const struct yk_control *control, struct yk_tracker *track
     struct yk_tracked *own = yk_problem_find(tracker, own_key);
     struct yk_tracked *source = yk_problem_find(tracker, source_key);
 
-    if (verdict->owner == YK_BLAME_SOURCE) {
-        source->lossy_at = control->now;
+    if (verdict->clue == YK_ALL_LOSE) {
+        source->covers_until = control->now + YK_PROBLEM_MEMORY;
         if (own != nullptr) {
             yk_tracker_note(tracker, own_key, YK_SUBJECT_NODE, YK_PROBLEM_EXCUSED);
         }
-    } else if (source != nullptr && source->lossy_at != 0 &&
-               control->now - source->lossy_at < YK_PROBLEM_MEMORY &&
+    } else if (source != nullptr && control->now < source->covers_until &&
                (source->is_reported[YK_OUTLET_LOG] || source->is_reported[YK_OUTLET_ALERTS])) {
         yk_tracker_note(tracker, source_key, YK_SUBJECT_NODE, YK_PROBLEM_EXCUSED);
         own->found.stand_in = source;

@@ -34,7 +34,7 @@ struct yk_alert_finding {
     /* Nodes only. */
     enum yk_fault fault;
     enum yk_fault cause;    /* see yk_verdict_cause */
-    const char *own_remedy; /* the verdict's `remedy` */
+    const char *own_remedy; /* that of the verdict's `clue`, if it has one */
     /* While that problem has an open report, this one gets none. */
     const struct yk_tracked *stand_in;
     bool is_offline; /* and its host may be too */
@@ -73,7 +73,7 @@ struct yk_tracked {
     enum yk_problem_state state;
     yk_time failed_at, recovered_at; /* most recently */
     yk_time busy_at;                 /* the last survey in which it was not idle */
-    yk_time lossy_at;                /* the last survey that blamed it for packet loss; 0: none */
+    yk_time covers_until;            /* before then, its report covers the loss of its screens */
     unsigned failures;
     yk_time longest_gap; /* between two of them */
     bool was_unneeded;   /* in the previous survey */
