@@ -7,8 +7,8 @@
 #define YK_USBIP_MOUNT_TEXT_MAX 96
 
 struct yk_usbip_finding {
-    int error;      /* 0 or an errno */
-    bool is_sealed; /* a flush has succeeded, and left a file system read-only */
+    int error;              /* 0 or an errno */
+    bool is_made_read_only; /* a flush has succeeded, and left a file system read-only */
     char in_use[YK_USBIP_MOUNT_TEXT_MAX]; /* with EBUSY: the mount point or device, escaped */
 };
 

@@ -1,6 +1,6 @@
-/* flush.h - prepares a USB device's disks for their detach. It writes their cached data, and seals
- * their file systems: it makes them read-only in all mount namespaces, which marks them clean and
- * makes later writes fail. The kernel refuses that while a file is open for writing. */
+/* flush.h - prepares a USB device's disks for their detach. It writes their cached data, and makes
+ * their file systems read-only in all mount namespaces, which marks them clean and makes later
+ * writes fail. The kernel refuses that while a file is open for writing. */
 #pragma once
 
 #include "drivers/usbip/mounts.h"
@@ -11,8 +11,8 @@ enum yk_usbip_flush_mode {
     YK_USBIP_FLUSH_ANYWAY /* the disk will go even if it is in use */
 };
 
-/* Starts an errand that does so for a device's `blocks`. It ends with EBUSY, and seals nothing that
- * stays, while a disk is in use: it has a file open for writing, a mount that cannot be
+/* Starts an errand that does so for a device's `blocks`. It ends with EBUSY, and leaves writable
+ * what stays, while a disk is in use: it has a file open for writing, a mount that cannot be
  * reached or that also uses another device, or another claim, such as swap.
  *
  * `in_use` is that of the previous finding. If the device has a disk, sets `mount` to one of its
