@@ -4,17 +4,18 @@ static yk_faults faults_against(const struct yk_peer *screen, enum yk_setting ke
 {
     yk_faults device = yk_faults_in(screen->faults, YK_IS_OF_DEVICE);
 
-    if (key == YK_SETTING_ROTATE) {
+    switch (key) {
+    case YK_SETTING_ROTATE:
         return yk_faults_merge(device, YK_FAULTS(YK_FAULT_ROTATE_FAILED));
-    }
-    if (key == YK_SETTING_BEZEL) {
+    case YK_SETTING_BEZEL:
         return yk_faults_merge(device, YK_FAULTS(YK_FAULT_WALL_FAILED));
-    }
-    if (screen->settings.power == YK_POWER_UNSET) {
+    case YK_SETTING_POWER: /* another input is a person's choice, and no failure of the setting */
+        return screen->settings.power == YK_POWER_UNSET
+                   ? YK_NO_FAULTS
+                   : yk_faults_merge(device, yk_faults_in(screen->faults, YK_IS_AGAINST_POWER));
+    default:
         return YK_NO_FAULTS;
     }
-    /* Another input is a person's choice, so it is no failure of the setting. */
-    return yk_faults_merge(device, yk_faults_in(screen->faults, YK_IS_AGAINST_POWER));
 }
 
 enum yk_fault yk_setting_fault(const struct yk_peer *screen, yk_setting_set keys)
@@ -22,7 +23,7 @@ enum yk_fault yk_setting_fault(const struct yk_peer *screen, yk_setting_set keys
     yk_faults faults = YK_NO_FAULTS;
 
     for (enum yk_setting key = 0; key < YK_SETTING_END; key++) {
-        if (yk_setting_in(keys & YK_DEVICE_SETTINGS, key)) {
+        if (yk_setting_in(keys, key)) {
             faults = yk_faults_merge(faults, faults_against(screen, key));
         }
     }
