@@ -8,6 +8,7 @@
 #include "core/wire/traits.h"
 #include "core/wire/types.h"
 #include "drivers/probe.h"
+#include "media/protocol.h"
 #include "media/stream.h"
 
 /* Where a desk's input may go. A port also has to be paired with the desk to receive any. */
@@ -35,16 +36,10 @@ struct yk_driver_traits {
 
 /* How a screen presents its picture and sound. */
 struct yk_presentation {
-    uint8_t volume;  /* 0 to 100 */
-    bool has_volume; /* like `has_rotate` */
-    bool is_muted, is_blank, has_captions;
-    bool is_dark;        /* the video is hidden, but not the texts */
-    bool is_private;     /* the video may be of a private source */
-    uint16_t rotate;     /* degrees clockwise */
-    bool has_rotate;     /* `rotate` was set, and is not just the default */
-    struct yk_tile tile; /* the one in force; zeroed: the whole picture */
+    struct yk_screen_output screen;
+    bool has_volume, has_rotate, has_bezel; /* it was set, and is not just the default */
+    struct yk_tile tile;                    /* the one in force; zeroed: the whole picture */
     struct yk_bezel bezel;
-    bool has_bezel;      /* like `has_rotate` */
     struct yk_mode mode; /* zeroed: the player chooses */
 };
 

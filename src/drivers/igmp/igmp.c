@@ -284,14 +284,7 @@ static void set_output(void *context, const struct yk_presentation *output)
     if (self->screen == NULL) {
         return;
     }
-    yk_igmp_screen_set_output(self->screen,
-                              (struct yk_screen_output){.volume = output->volume,
-                                                        .is_muted = output->is_muted,
-                                                        .is_blank = output->is_blank,
-                                                        .is_dark = output->is_dark,
-                                                        .is_private = output->is_private,
-                                                        .has_captions = output->has_captions,
-                                                        .rotate = output->rotate});
+    yk_igmp_screen_set_output(self->screen, output->screen);
     yk_igmp_screen_set_mode(self->screen, output->mode);
     if (yk_igmp_screen_set_tile(self->screen, output->tile, output->bezel)) {
         yk_igmp_report_state(self); /* a screen that is pending gets a key frame */

@@ -439,11 +439,11 @@ static void set_output(void *context, const struct yk_presentation *output)
 
     if (self->site.role == YK_ROLE_CONSUMER && (output->has_rotate || is_reset)) {
         self->has_rotation = output->has_rotate;
-        yk_jap_controls_rotate(&self->controls, output->rotate);
+        yk_jap_controls_rotate(&self->controls, output->screen.rotate);
     }
     if (self->settings.has_volume) {
         yk_jap_controls_volume(&self->controls,
-                               output->has_volume ? output->volume : YK_JAP_NO_VOLUME);
+                               output->has_volume ? output->screen.volume : YK_JAP_NO_VOLUME);
     }
     if (self->settings.has_walls) {
         yk_jap_controls_tile(&self->controls, output->tile);

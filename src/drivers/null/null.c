@@ -128,11 +128,12 @@ static void set_tile(struct null *self, struct yk_tile tile, struct yk_bezel bez
 static void set_output(void *context, const struct yk_presentation *output)
 {
     struct null *self = context;
+    const struct yk_screen_output screen = output->screen;
 
     if (is_screen(self)) {
         self->env.log(self->env.host, YK_LOG_INFO, "output: volume %u%s, rotation %u%s%s",
-                      output->volume, output->is_muted ? ", muted" : "", output->rotate,
-                      output->is_blank ? ", blank" : "", output->has_captions ? ", captions" : "");
+                      screen.volume, screen.is_muted ? ", muted" : "", screen.rotate,
+                      screen.is_blank ? ", blank" : "", screen.has_captions ? ", captions" : "");
         set_tile(self, output->tile, output->bezel);
     }
 }

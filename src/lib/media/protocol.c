@@ -35,22 +35,30 @@ static void write_text(struct yk_json_writer *writer, const char *name, const ch
     yk_json_string(writer, yk_slice_of(value));
 }
 
+struct yk_screen_output yk_screen_output_of(const struct yk_settings *settings)
+{
+#define SETTING(KEY) (uint16_t)yk_setting_number(settings, YK_SETTING_##KEY)
+#define ROW(name, member, max, is_always_sent, value) .member = (value),
+    return (struct yk_screen_output){YK_SCREEN_OUTPUT_MEMBERS(ROW)};
+#undef ROW
+#undef SETTING
+}
+
 static void write_output(struct yk_json_writer *writer, const struct yk_screen_output *output)
 {
-    write_number(writer, "blank", output->is_blank);
-    if (output->has_captions) {
-        write_number(writer, "captions", 1);
+    const struct yk_screen_output defaults = yk_screen_output_of(&(struct yk_settings){});
+    bool has_order = false;
+
+#define ROW(name, member, max, is_always_sent, value)            \
+    if (!has_order && strcmp(#name, "order") > 0) {              \
+        has_order = true;                                        \
+        write_text(writer, "order", orders[YK_SCREEN_OUTPUT]);   \
+    }                                                            \
+    if ((is_always_sent) || output->member != defaults.member) { \
+        write_number(writer, #name, output->member);             \
     }
-    if (output->is_dark) {
-        write_number(writer, "dark", 1);
-    }
-    write_number(writer, "mute", output->is_muted);
-    write_text(writer, "order", orders[YK_SCREEN_OUTPUT]);
-    if (output->is_private) {
-        write_number(writer, "private", 1);
-    }
-    write_number(writer, "rotate", output->rotate);
-    write_number(writer, "volume", output->volume);
+    YK_SCREEN_OUTPUT_MEMBERS(ROW)
+#undef ROW
 }
 
 static void write_play(struct yk_json_writer *writer, uint64_t generation,
@@ -209,16 +217,17 @@ static bool is_object(struct yk_json *json, struct yk_slice message)
 
 static bool read_output(struct yk_screen_output *output, const struct yk_json *json)
 {
-    uint64_t volume = read_number(json, "volume"), rotate = read_number(json, "rotate");
+    bool is_valid = read_number(json, "rotate") % 90 == 0;
 
-    *output = (struct yk_screen_output){.volume = (uint8_t)volume,
-                                        .is_muted = read_number(json, "mute") != 0,
-                                        .is_blank = read_number(json, "blank") != 0,
-                                        .is_dark = read_number(json, "dark") != 0,
-                                        .is_private = read_number(json, "private") != 0,
-                                        .has_captions = read_number(json, "captions") != 0,
-                                        .rotate = (uint16_t)rotate};
-    return volume <= YK_SCREEN_VOLUME_MAX && rotate < 360 && rotate % 90 == 0;
+    *output = yk_screen_output_of(&(struct yk_settings){});
+#define ROW(name, member, max, ...)                          \
+    if (yk_json_member(json, 0, #name) != 0) {               \
+        is_valid &= read_number(json, #name) <= (max);       \
+        output->member = (uint16_t)read_number(json, #name); \
+    }
+    YK_SCREEN_OUTPUT_MEMBERS(ROW)
+#undef ROW
+    return is_valid;
 }
 
 /* Saturates, so that a large number does not wrap to a valid one. */

@@ -13,9 +13,6 @@
  *   {"order":"stop"}                             show no stream: the screen is not paired
  *   {"large":1,"ms":2000,"order":"text","text":"Lobby"}    write this over whatever is seen
  *   {"blank":0,"mute":0,"order":"output","rotate":90,"volume":40}    for this and all later streams
- *   {"blank":0,"captions":1,"mute":0,"order":"output","rotate":0,"volume":40}    with captions
- *   {"blank":0,"dark":1,"mute":0,"order":"output","rotate":0,"volume":40}    with the video hidden
- *   {"blank":0,"mute":0,"order":"output","private":1,"rotate":0,"volume":40}    for private video
  *   {"large":0,"ms":600000,"order":"message","text":"Last orders"}    a banner, or if large the full screen
  *   {"mode":"1920x1080@50","order":"mode"}       the TV's mode, or "" to let the player choose
  *   {"order":"probe"}                            make the kernel read the TVs again; only from the parent to its player
@@ -45,6 +42,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include "core/wire/settings.h"
 #include "core/wire/tile.h"
 #include "core/wire/types.h"
 #include "media/browser_link.h"
@@ -79,13 +77,22 @@ enum yk_screen_order {
     YK_SCREEN_ORDER_END
 };
 
-/* Volume and rotation apply on top of the player's own options. */
+/* The members of the order "output", sorted by name: ROW(name, member, maximum, whether its default
+ * is sent too, value). A missing one has its default, which is its value without settings. */
+#define YK_SCREEN_OUTPUT_MEMBERS(ROW)                                                           \
+    ROW(blank, is_blank, 1, true, 0)                                                            \
+    ROW(captions, has_captions, 1, false, SETTING(CAPTIONS))                                    \
+    ROW(dark, is_dark, 1, false, 0) /* the video is hidden, but not the texts */                \
+    ROW(mute, is_muted, 1, true, SETTING(MUTE))                                                 \
+    ROW(private, is_private, 1, false, 0)           /* a hidden browser keeps no frame of it */ \
+    ROW(rotate, rotate, 270, true, SETTING(ROTATE)) /* degrees clockwise, in steps of 90 */     \
+    ROW(volume, volume, YK_SCREEN_VOLUME_MAX, true, SETTING(VOLUME))
+
+/* Volume and rotation apply on top of the player's own options. It has no padding, for memcmp. */
 struct yk_screen_output {
-    uint8_t volume; /* up to YK_SCREEN_VOLUME_MAX */
-    bool is_muted, is_blank, has_captions;
-    bool is_dark;    /* the video is hidden, but not the texts */
-    bool is_private; /* a hidden browser keeps no frame of it */
-    uint16_t rotate; /* degrees clockwise: 0, 90, 180 or 270 */
+#define ROW(name, member, ...) uint16_t member;
+    YK_SCREEN_OUTPUT_MEMBERS(ROW)
+#undef ROW
 };
 
 /* What to play of a stream, and when. */
@@ -193,6 +200,7 @@ struct yk_screen_facts {
 #undef TEXT
 };
 
+struct yk_screen_output yk_screen_output_of(const struct yk_settings *settings);
 /* Both write a message of at most YK_SCREEN_MESSAGE_MAX bytes and return its size; 0 when it is too
  * long. Facts always fit: if necessary, they lose `notice`, and `trouble` is shortened. */
 size_t yk_screen_request_write(const struct yk_screen_request *request, uint8_t *out);

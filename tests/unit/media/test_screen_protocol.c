@@ -71,6 +71,51 @@ START_TEST(an_output_is_read_back_unless_it_is_out_of_range)
 }
 END_TEST
 
+START_TEST(an_output_has_the_settings_and_sends_only_some_defaults)
+{
+    struct yk_settings settings = {};
+    struct yk_screen_request request = {.order = YK_SCREEN_OUTPUT,
+                                        .output = yk_screen_output_of(&settings)};
+
+    is_message(yk_screen_request_write(&request, message),
+               "{\"blank\":0,\"mute\":0,\"order\":\"output\",\"rotate\":0,\"volume\":100}");
+    ck_assert(yk_setting_parse(&settings, YK_SETTING_CAPTIONS, yk_slice_of("on")) &&
+              yk_setting_parse(&settings, YK_SETTING_MUTE, yk_slice_of("on")) &&
+              yk_setting_parse(&settings, YK_SETTING_ROTATE, yk_slice_of("90")) &&
+              yk_setting_parse(&settings, YK_SETTING_VOLUME, yk_slice_of("0")));
+    request.output = yk_screen_output_of(&settings);
+    request.output.is_dark = request.output.is_private = true;
+    is_message(yk_screen_request_write(&request, message),
+               "{\"blank\":0,\"captions\":1,\"dark\":1,\"mute\":1,\"order\":\"output\","
+               "\"private\":1,\"rotate\":90,\"volume\":0}");
+}
+END_TEST
+
+/* An agent of an earlier release leaves the newer members out. */
+START_TEST(a_missing_member_of_an_output_has_its_default)
+{
+    const struct yk_screen_output defaults = yk_screen_output_of(&(struct yk_settings){});
+    struct yk_screen_request request = read_request("{\"order\":\"output\"}", true);
+
+    ck_assert_uint_eq(request.output.volume, 100);
+    ck_assert_mem_eq(&request.output, &defaults, sizeof defaults);
+}
+END_TEST
+
+START_TEST(the_largest_output_is_read_back)
+{
+#define ROW(name, member, max, ...) .member = (max),
+    const struct yk_screen_request request = {.order = YK_SCREEN_OUTPUT,
+                                              .output = {YK_SCREEN_OUTPUT_MEMBERS(ROW)}};
+#undef ROW
+    const struct yk_slice written = {message, yk_screen_request_write(&request, message)};
+    struct yk_screen_request read = {};
+
+    ck_assert_msg(yk_screen_request_read(&read, written), "sort YK_SCREEN_OUTPUT_MEMBERS by name");
+    ck_assert_mem_eq(&read.output, &request.output, sizeof read.output);
+}
+END_TEST
+
 START_TEST(a_tile_is_read_back_unless_it_is_out_of_range)
 {
     const char *text =
@@ -232,6 +277,9 @@ int main(void)
     const TTest *const tests[] = {orders_are_written_as_the_header_shows_them,
                                   orders_are_read_whatever_else_they_say,
                                   an_output_is_read_back_unless_it_is_out_of_range,
+                                  an_output_has_the_settings_and_sends_only_some_defaults,
+                                  a_missing_member_of_an_output_has_its_default,
+                                  the_largest_output_is_read_back,
                                   a_tile_is_read_back_unless_it_is_out_of_range,
                                   facts_are_read_as_they_were_written,
                                   the_longest_facts_fit,
