@@ -2,7 +2,6 @@
 
 #include <assert.h>
 #include <stdio.h>
-#include <string.h>
 
 #define SCREEN 1000 /* one screen's picture, in the unit of a bezel */
 #define ASPECT_UNIT 10000
@@ -80,36 +79,4 @@ void yk_geometry_filters(char out[YK_GEOMETRY_FILTERS_MAX], const struct yk_geom
     assert(used >= 0 && used < YK_GEOMETRY_FILTERS_MAX);
     snprintf(out + used, YK_GEOMETRY_FILTERS_MAX - (size_t)used, "%s%s",
              used > 0 && geometry->transpose != 0 ? "," : "", turns[geometry->transpose / 90]);
-}
-
-static void write_copying(char *out, size_t capacity, const char *method)
-{
-    if (strcmp(method, "auto-safe") == 0) {
-        method = "auto-copy-safe";
-    } else if (strcmp(method, "auto-unsafe") == 0) {
-        method = "auto-copy-unsafe";
-    } else if (strcmp(method, "yes") == 0) {
-        method = "auto";
-    }
-    snprintf(out, capacity, "%s%s", method,
-             strcmp(method, "no") == 0 || strstr(method, "-copy") != NULL ? "" : "-copy");
-}
-
-void yk_geometry_decoders(char *out, size_t capacity, const char *methods)
-{
-    size_t used = 0;
-
-    out[0] = '\0';
-    while (*methods != '\0') {
-        size_t size = strcspn(methods, ",");
-        char method[32], copying[sizeof method + sizeof "-copy"];
-
-        snprintf(method, sizeof method, "%.*s", (int)size, methods);
-        write_copying(copying, sizeof copying, method);
-        if (size > 0 && strstr(out, copying) == NULL && used + strlen(copying) + 1 < capacity) {
-            used +=
-                (size_t)snprintf(out + used, capacity - used, "%s%s", used > 0 ? "," : "", copying);
-        }
-        methods += size + (methods[size] == ',');
-    }
 }

@@ -32,6 +32,3 @@ struct yk_geometry {
 struct yk_crop yk_geometry_crop(struct yk_tile tile, struct yk_bezel bezel);
 /* Writes a value for mpv's option "vf"; "" if no filter is needed. */
 void yk_geometry_filters(char out[YK_GEOMETRY_FILTERS_MAX], const struct yk_geometry *geometry);
-/* Filters need frames in main memory. Converts a value of mpv's option "hwdec" to the methods that
- * copy them there. Methods that do not fit are left out. */
-void yk_geometry_decoders(char *out, size_t capacity, const char *methods);

@@ -84,7 +84,7 @@ static void forget(struct yk_picture *picture, uint64_t stream, yk_time now)
     picture->stream = stream;
     picture->is_expecting = stream != 0;
     picture->is_seen = picture->plays = false;
-    picture->is_deinterlacing = picture->has_dropped_audio = false;
+    picture->is_deinterlacing = picture->has_dropped_audio = picture->is_unfiltered = false;
     picture->progress = (struct yk_progress){0};
     picture->reports = (struct yk_picture_reports){0};
     picture->loaded_at = now;
@@ -245,6 +245,8 @@ void yk_picture_handle_log(struct yk_picture *picture, const mpv_event_log_messa
         facts->decoder_errors++;
     }
     picture->is_oversized |= strstr(message->text, "exceeds specified max pixel count") != NULL;
+    picture->is_unfiltered |= starts_with(message->text, "Disabling filter " YK_FETCH_FILTER " ");
+    picture->view.cannot_fetch |= picture->is_unfiltered;
     picture->reports.has_underrun |= starts_with(message->text, "Audio device underrun");
     /* To turn a paused picture at once, mpv tries to seek. The next frame is turned anyway. */
     if (message->log_level > MPV_LOG_LEVEL_ERROR || starts_with(message->text, "Cannot seek") ||

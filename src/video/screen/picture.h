@@ -49,8 +49,9 @@ struct yk_picture {
     struct yk_pace pace; /* that mpv was told */
     bool is_dropping;    /* the same */
     bool is_deinterlacing, has_dropped_audio;
-    bool is_oversized; /* the decoder refused the frame size */
-    double delay;      /* seconds from the newest data to the picture, smoothed; 0: not known */
+    bool is_unfiltered; /* YK_FETCH_FILTER has failed in this entry, so the crop may be missing */
+    bool is_oversized;  /* the decoder refused the frame size */
+    double delay;       /* seconds from the newest data to the picture, smoothed; 0: not known */
     struct yk_overlay overlay;
     struct yk_view view;
 

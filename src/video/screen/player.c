@@ -270,6 +270,7 @@ static void recover(struct player *player, const struct yk_supply *supply, yk_ti
     if (recovery.is_stalled) {
         yk_picture_see_stall(&player->picture, at);
     }
+    recovery.restart |= player->picture.is_unfiltered;
     yk_feed_recover(&player->feed, recovery);
     if (supply->has_audio_ended || recovery.reject_audio) {
         yk_picture_drop_audio(&player->picture);
@@ -419,6 +420,9 @@ static bool follow_stream(struct player *player, yk_time at)
     struct yk_supply supply = yk_feed_supply(&player->feed, at);
     struct yk_caption_goal goal = yk_view_caption_goal(&picture->view, &player->selection);
 
+    if (picture->is_unfiltered) { /* a tile would show the whole picture */
+        player->skipped_at = at;
+    }
     if (picture->stream != player->feed.stream && may_load(player, at)) {
         yk_picture_add_threads_if_late(picture, player->watchdog.stream.backlog, at);
         yk_watchdog_next_stream(&player->watchdog);

@@ -12,17 +12,9 @@
 #define ASPECT_STEP 0.001 /* a smaller change of the window is not worth new filters */
 #define CAPTION_FILTER "sub"
 #define CAPTION_DECODER_LIFE (3600 * YK_SECOND)
-#define FILTERS_ROOM (sizeof "," CAPTION_FILTER "," + YK_GEOMETRY_FILTERS_MAX)
-
-static bool copy_filters(struct yk_view *view, const char *own)
-{
-    view->own_filters_size = strlen(own);
-    view->filters = malloc(view->own_filters_size + FILTERS_ROOM);
-    if (view->filters != NULL) {
-        memcpy(view->filters, own, view->own_filters_size + 1);
-    }
-    return view->filters != NULL;
-}
+/* Our other filters need frames in main memory. A copying decoder would hold two frames back. */
+#define FETCH "@" YK_FETCH_FILTER ":format=yuv420p"
+#define FILTERS_ROOM (sizeof FETCH ",," CAPTION_FILTER "," + YK_GEOMETRY_FILTERS_MAX)
 
 static void read_subtitle_options(struct yk_view *view)
 {
@@ -41,22 +33,20 @@ static void read_subtitle_options(struct yk_view *view)
 
 bool yk_view_init(struct yk_view *view, mpv_handle *mpv)
 {
-    char *filters = mpv_get_property_string(mpv, "vf");
     char *decoders = mpv_get_property_string(mpv, "hwdec");
-    bool is_ready;
 
     *view = (struct yk_view){.mpv = mpv,
                              .aspect = YK_ASPECT_ASSUMED,
-                             .draws_in_software = yk_window_draws_in_software(mpv)};
+                             .draws_in_software = yk_window_draws_in_software(mpv),
+                             .uses_v4l2 = decoders != NULL && strstr(decoders, "v4l2m2m") != NULL,
+                             .own_filters = mpv_get_property_string(mpv, "vf")};
     mpv_get_property(mpv, "video-rotate", MPV_FORMAT_INT64, &view->own_rotation);
     mpv_get_property(mpv, "audio-delay", MPV_FORMAT_DOUBLE, &view->own_audio_delay);
-    yk_geometry_decoders(view->tile_decoders, sizeof view->tile_decoders,
-                         decoders != NULL ? decoders : "no");
     read_subtitle_options(view);
-    is_ready = copy_filters(view, filters != NULL ? filters : "");
-    mpv_free(filters);
     mpv_free(decoders);
-    return is_ready;
+    view->filters =
+        view->own_filters != NULL ? malloc(strlen(view->own_filters) + FILTERS_ROOM) : NULL;
+    return view->filters != NULL;
 }
 
 static uint16_t total_rotation(const struct yk_view *view)
@@ -68,13 +58,17 @@ static uint16_t total_rotation(const struct yk_view *view)
 static void write_filters(struct yk_view *view)
 {
     char ours[YK_GEOMETRY_FILTERS_MAX];
-    size_t capacity = view->own_filters_size + FILTERS_ROOM;
+    size_t capacity = strlen(view->own_filters) + FILTERS_ROOM;
 
     view->geometry.aspect = view->aspect;
     view->geometry.rotate = total_rotation(view);
     view->geometry.transpose = view->draws_in_software ? view->rotate : 0;
     yk_geometry_filters(ours, &view->geometry);
-    view->filters[view->own_filters_size] = '\0';
+    strcpy(view->filters,
+           yk_tile_is_set(view->geometry.tile) || view->captions.is_in_picture ? FETCH : "");
+    if (view->own_filters[0] != '\0') {
+        yk_append(view->filters, capacity, ",", "%s", view->own_filters);
+    }
     if (view->captions.is_in_picture) {
         yk_append(view->filters, capacity, ",", CAPTION_FILTER);
     }
@@ -105,9 +99,10 @@ struct yk_entry_options yk_view_start(struct yk_view *view,
     write_filters(view);
     return (struct yk_entry_options){
         .filters = view->filters,
-        .decoders = view->captions.needs_software_decoding    ? "no"
-                    : is_tile || view->captions.is_in_picture ? view->tile_decoders
-                                                              : NULL,
+        .decoders = view->captions.needs_software_decoding ||
+                            (view->cannot_fetch && (is_tile || view->captions.is_in_picture))
+                        ? "no"
+                        : NULL,
         .audio_delay = overrides_audio_delay(view) ? YK_AUDIO_DELAY : NULL,
         /* Every tile would show the user's own choice whole. */
         .subtitles = view->captions.id != 0                ? view->caption_id
@@ -123,7 +118,7 @@ struct yk_caption_goal yk_view_caption_goal(const struct yk_view *view,
     struct yk_caption_goal goal = {.is_on = view->has_captions,
                                    .is_transformed =
                                        yk_tile_is_set(selection->tile) || total_rotation(view) != 0,
-                                   .uses_v4l2 = strstr(view->tile_decoders, "v4l2m2m") != NULL};
+                                   .uses_v4l2 = view->uses_v4l2};
 
     memcpy(goal.language, view->subtitle_language, sizeof goal.language);
     return goal;

@@ -7,23 +7,26 @@
 #include "screen/geometry.h"
 #include "screen/loader.h"
 
+#define YK_FETCH_FILTER "fetch" /* the label of the filter that takes frames from the GPU */
+
 struct yk_view {
     struct mpv_handle *mpv;
     double aspect;               /* width of the window, in its heights; the caller updates it */
     uint16_t rotate;             /* the setting */
     bool has_own_shape;          /* the next entry; the caller sets it */
     bool has_captions;           /* the setting */
+    bool cannot_fetch;           /* YK_FETCH_FILTER has failed; the caller sets it */
     struct yk_captions captions; /* of the next or last loaded entry; the caller sets it */
 
     /* From the user's options for mpv: */
     bool draws_in_software;
     int64_t own_rotation;
     double own_audio_delay;
-    char tile_decoders[128]; /* they copy each frame to memory, for filters */
+    bool uses_v4l2;
     bool selects_subtitles;
     char subtitle_language[4];
-    char *filters; /* the user's, followed by ours */
-    size_t own_filters_size;
+    char *own_filters;
+    char *filters; /* those and ours */
 
     /* Of the last loaded entry: */
     struct yk_geometry geometry;

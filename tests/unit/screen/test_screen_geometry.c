@@ -131,27 +131,6 @@ START_TEST(the_longest_filters_fit)
 }
 END_TEST
 
-START_TEST(tiles_use_the_copying_variant_of_each_decoder)
-{
-    const char *const cases[][2] = {
-        {"no", "no"},
-        {"", ""},
-        {"auto-safe", "auto-copy-safe"},
-        {"auto-unsafe", "auto-copy-unsafe"},
-        {"yes", "auto-copy"},
-        {"auto", "auto-copy"},
-        {"v4l2m2m-copy", "v4l2m2m-copy"},
-        {"nvdec,vaapi,drm,nvdec-copy,vaapi-copy,drm-copy", "nvdec-copy,vaapi-copy,drm-copy"},
-        {"nvdec,vaapi,,videotoolbox,drm", "nvdec-copy,vaapi-copy,drm-copy"}};
-    char out[32];
-
-    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        yk_geometry_decoders(out, sizeof out, cases[i][0]);
-        ck_assert_str_eq(out, cases[i][1]);
-    }
-}
-END_TEST
-
 int main(void)
 {
     const TTest *const tests[] = {
@@ -161,7 +140,6 @@ int main(void)
         rotation_changes_the_shape_of_a_tile_but_not_its_content,
         video_that_keeps_its_shape_is_padded_to_the_wall_as_the_viewer_sees_it,
         the_longest_filters_fit,
-        tiles_use_the_copying_variant_of_each_decoder,
         NULL};
 
     return suite_main("screen geometry", tests);
