@@ -188,7 +188,8 @@ def expect_software(lab, players, **env):
     )
     screen.eye.wait_moving()
     case.equal((starts(screen), screen.process.log().count(HUNG)), (players, 1), "players and warnings")
-    case.equal(screen.process.log().count("player: not responding"), players - 1, "reports of a hung player")
+    reports = players - 1 if env["DECODER_FRAMES"] != "0" else min(players - 1, 1)  # again only after a picture
+    case.equal(screen.process.log().count("player: not responding"), reports, "reports of a hung player")
     case.equal(
         "v4l2m2m-copy" in {facts["decoder"] for facts in screen.facts},
         env["DECODER_FRAMES"] != "0",
@@ -199,11 +200,11 @@ def expect_software(lab, players, **env):
 
 
 def test_a_decoder_that_blocks_before_its_first_frame_gives_way(lab):
-    expect(check(expect_software(lab, 2, DECODER_FRAMES="0", DECODER_BLOCKS="1")), f"decoder: software; {HUNG}")
+    expect(check(expect_software(lab, 3, DECODER_FRAMES="0", DECODER_BLOCKS="1")), f"decoder: software; {HUNG}")
 
 
 def test_a_decoder_that_blocks_later_gives_way(lab):
-    expect_software(lab, 2, DECODER_FRAMES="40", DECODER_BLOCKS="1")
+    expect_software(lab, 3, DECODER_FRAMES="40", DECODER_BLOCKS="1")
 
 
 def test_a_decoder_that_returns_no_frame_gives_way(lab):

@@ -1,6 +1,7 @@
 #include "screen/decoder_guard.h"
 
 #define STALL_MEMORY (600 * YK_SECOND)
+#define HANG_MEMORY (24 * YK_HOUR)
 /* A stream that needs so long for its first frame, as with intra refresh, stalls any decoder. */
 #define SLOW_START (4 * YK_SECOND)
 
@@ -62,4 +63,14 @@ void yk_decoder_guard_see_stall(struct yk_decoder_guard *guard, bool may_be_in_h
         guard->mode = is_repeated || !guard->has_worked ? YK_DECODER_ON_TRIAL : YK_DECODER_TRUSTED;
         guard->stalled_at = now;
     }
+}
+
+bool yk_decoder_guard_see_hang(yk_time earlier[2], yk_time now)
+{
+    bool is_repeated = (earlier[0] != 0 && now - earlier[0] < STALL_MEMORY) ||
+                       (earlier[1] != 0 && now - earlier[1] < HANG_MEMORY);
+
+    earlier[1] = earlier[0];
+    earlier[0] = now;
+    return is_repeated;
 }

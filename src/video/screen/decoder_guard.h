@@ -6,7 +6,7 @@
 #include "core/wire/types.h"
 #include "media/playback.h"
 
-/* The parent sets this variable for all later players once one has reported a hung decoder. */
+/* The parent sets this variable for all later players once it has given the decoder up. */
 #define YK_DECODER_HUNG_VARIABLE "YOKE_DECODER_HUNG"
 /* From the player when mpv hangs, and from its parent when the whole player does. */
 #define YK_PLAYER_HUNG_TEXT "player: not responding; restarting"
@@ -42,3 +42,6 @@ void yk_decoder_guard_see_motion(struct yk_decoder_guard *guard, bool is_in_hard
  * repeatedly. `may_be_in_hardware`: the method is unknown before the first frame. */
 void yk_decoder_guard_see_stall(struct yk_decoder_guard *guard, bool may_be_in_hardware,
                                 yk_time now);
+/* For the parent: mpv has hung with a hardware decoder, which a display or a busy host can cause
+ * too. True if the decoder is given up. `earlier` has the last two times, newest first; 0: none. */
+bool yk_decoder_guard_see_hang(yk_time earlier[2], yk_time now);

@@ -58,6 +58,7 @@ struct parent {
     struct order sent_tv; /* the last of them */
     bool is_starting;     /* the player may not have opened its output yet */
     bool has_no_output;   /* the last player ended for that reason */
+    yk_time hangs[2];     /* see yk_decoder_guard_see_hang */
     uint64_t generation, starts;
     unsigned missed_heartbeats, allowed_heartbeats;
     uint64_t started_at; /* seconds */
@@ -125,6 +126,11 @@ static void report_to_agent(struct parent *parent, struct yk_screen_facts *facts
     }
     if (facts->trouble[0] != 0 || facts->picture_ms != 0) {
         memcpy(parent->trouble, facts->trouble, sizeof parent->trouble);
+    }
+    /* A player that names no decoder in use has hung, and only suspects the hardware. */
+    if (yk_playback_parse(facts->decoding) == YK_PLAYBACK_HUNG && facts->decoder[0] == '\0' &&
+        !yk_decoder_guard_see_hang(parent->hangs, yk_now())) {
+        facts->decoding[0] = '\0';
     }
     log_playback(parent, YK_PLAYBACK_SOUND, facts->sound);
     log_playback(parent, YK_PLAYBACK_DECODING, facts->decoding);

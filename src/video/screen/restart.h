@@ -11,6 +11,6 @@ int yk_restart_complain(int control, const struct yk_refusal *why);
  * a new player can follow. */
 bool yk_restart_is_needed(struct yk_hotplug *hotplug, const struct yk_picture *picture,
                           struct yk_refusal *why);
-/* Call this when mpv hangs. If a hardware decoder may be the cause, later players decode in
- * software. Returns the exit status. */
+/* Call this when mpv hangs. Tells the parent whether a hardware decoder may be the cause.
+ * Returns the exit status. */
 int yk_restart_after_hang(int control, const struct yk_picture *picture);

@@ -181,6 +181,32 @@ START_TEST(a_decoder_that_has_worked_is_allowed_rare_stalls)
 }
 END_TEST
 
+START_TEST(a_decoder_is_given_up_at_the_second_hang_in_ten_minutes_or_the_third_in_a_day)
+{
+    static const struct {
+        yk_time minutes[4]; /* of the hangs; 0: no more */
+        bool is_given_up;   /* at the last one */
+    } cases[] = {{{1}, false},
+                 {{1, 10}, true},
+                 {{1, 11}, false},
+                 {{1, 700, 1440}, true},
+                 {{1, 700, 1441}, false},
+                 {{1, 700, 1441, 2139}, true},
+                 {{1, 700, 1441, 2140}, false}};
+
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        yk_time earlier[2] = {};
+        bool is_given_up = false;
+
+        for (size_t hang = 0; hang < 4 && cases[i].minutes[hang] != 0; hang++) {
+            ck_assert_msg(!is_given_up, "case %zu: too early", i);
+            is_given_up = yk_decoder_guard_see_hang(earlier, cases[i].minutes[hang] * MINUTE);
+        }
+        ck_assert_msg(is_given_up == cases[i].is_given_up, "case %zu", i);
+    }
+}
+END_TEST
+
 START_TEST(a_bad_or_slow_or_different_stream_proves_nothing)
 {
     ck_assert(!stall() && stall() && !stall());
@@ -269,6 +295,7 @@ int main(void)
         a_video_driver_is_advised_only_where_one_exists,
         a_decoder_is_blamed_once_software_plays_its_stream,
         a_decoder_that_has_worked_is_allowed_rare_stalls,
+        a_decoder_is_given_up_at_the_second_hang_in_ten_minutes_or_the_third_in_a_day,
         a_bad_or_slow_or_different_stream_proves_nothing,
         an_invalid_audio_output_is_refused_and_not_used,
         late_displays_are_switched_on_and_a_moved_cable_is_followed,
