@@ -16,12 +16,13 @@ from collections.abc import Sequence
 
 import agent
 import fake_encoder
+from acceptor import Acceptor
 from avahi import start_bus
 from box import Box
 from case import need_program
 from control import Control
 from fake_systemd import CONTROL_UNIT, FOLDER_UNIT, FakeSystemd, Unit
-from lab import BUILD, Lab, Process
+from lab import BUILD, Host, Lab, Process
 
 PORT = 9757
 NOTICE_UNIT = "yoke-box-notice.service"
@@ -64,7 +65,7 @@ WITHOUT_CLOCK = ["setpriv", "--bounding-set=-sys_time"]
 
 
 class IdleUnit:
-    """A unit without a process, such as the player."""
+    """A unit without a process."""
 
     def __init__(self, name: str) -> None:
         self.id = name
@@ -93,6 +94,50 @@ class BoxSystemd(FakeSystemd):
             self.unit(link.name).start()
 
 
+class PlayerUnit(IdleUnit):
+    """A player that has a window, but plays nothing. Its screen has a fault only while it has a stream."""
+
+    def __init__(self, host: Host, name: str) -> None:
+        super().__init__(name)
+        self._host = host
+        self._path = host.root / "run/yoke-screen" / name.partition("@")[2].replace(".service", ".sock")
+        self._agents: set[socket.socket] = set()
+        self._lock = threading.Lock()
+
+    def start(self) -> bool:
+        if not self.is_started:
+            self._path.parent.mkdir(exist_ok=True)
+            self._acceptor = Acceptor(self._host, self._path, self._converse, kind=socket.SOCK_SEQPACKET)
+        return super().start()
+
+    def stop(self) -> None:
+        if self.is_started:
+            self._acceptor.close()
+            self._path.unlink(missing_ok=True)
+        with self._lock:
+            for link in self._agents:
+                link.shutdown(socket.SHUT_RDWR)
+        super().stop()
+
+    def _converse(self, link: socket.socket) -> None:
+        with self._lock:
+            self._agents.add(link)
+        try:
+            link.send(b'{"output":"null","trouble":"this player shows no video"}')
+            while link.recv(4096):
+                pass
+        finally:
+            with self._lock:
+                self._agents.remove(link)
+
+
+class SystemdWithPlayers(BoxSystemd):
+    def unit(self, name: str = "") -> Unit:
+        if name.startswith("yoke-screen@"):
+            self.units.setdefault(name, PlayerUnit(self.box.host, name))
+        return super().unit(name)
+
+
 class BoxHost:
     """`settings` is the content of its yoke.txt. Call boot(); it announces itself once the host runs Avahi.
 
@@ -106,7 +151,7 @@ class BoxHost:
         self.box = Box(lab, name)
         self.host = self.box.host
         self.etc = self.box.etc
-        self.systemd = BoxSystemd(self.box)
+        self.systemd = SystemdWithPlayers(self.box)
         self.state_file = self.box.state.parent / "yoke-box/box.json"
         self.media = self.box.state.parent / "yoke-media"
         self.media.mkdir()

@@ -11,15 +11,18 @@ class Player:
 
     def __init__(self, dec):
         folder = dec.host.root / "run/yoke-screen"
-        folder.mkdir()
+        folder.mkdir(exist_ok=True)
         self.listener = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
         self.listener.bind(str(folder / f"{dec.id}.sock"))
         self.listener.listen()
         self.listener.settimeout(DEADLINE_S)
 
-    def wait_play(self):
+    def accept(self):
         self.agent, _ = self.listener.accept()
         self.agent.settimeout(DEADLINE_S)
+
+    def wait_play(self):
+        self.accept()
         order, self.unread = {}, {}
         while order.get("order") != "play":
             message, descriptors, _, _ = socket.recv_fds(self.agent, 4096, 1)

@@ -329,6 +329,7 @@ def test_the_name_survives_a_new_router(lab):
         "where port 80 leads",
     )
 
+    first.systemd.unit(f"yoke-screen@{first.id}.service").stop()
     player = Player(type("Screen", (), {"host": first.host, "id": first.id}))
     with player.listener.accept()[0] as link:
         link.settimeout(DEADLINE_S)

@@ -67,14 +67,14 @@ bool yk_igmp_screen_set_tile(struct yk_igmp_screen *screen, struct yk_tile tile,
                              struct yk_bezel bezel);
 
 /* Writes a text over the picture until the next call, also when the player comes later. True when
- * it has the text. */
+ * it shows the text. */
 bool yk_igmp_screen_say(struct yk_igmp_screen *screen, const char *text, bool is_large);
 
 /* True while pictures are shown. `text` describes them, or says why there are none. */
 bool yk_igmp_screen_shows(const struct yk_igmp_screen *screen, yk_faults *faults,
                           char text[YK_REFUSAL_MAX]);
 struct yk_igmp_progress yk_igmp_screen_progress(const struct yk_igmp_screen *screen);
-/* Adds the TV that the player reports, the setting `mode`, and its warning. */
+/* Adds the TV that the player reports, the setting `mode`, its warning, and a dead player. */
 void yk_igmp_screen_describe_tv(const struct yk_igmp_screen *screen, struct yk_driver_traits *out);
 /* For a browser screen instead: adds the state of its gateway and its browser. */
 void yk_igmp_screen_describe_browser(const struct yk_igmp_screen *screen,

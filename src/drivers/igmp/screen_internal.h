@@ -24,6 +24,7 @@ struct yk_igmp_screen {
     struct sockaddr_un address;
     uv_timer_t timer;
     unsigned silent_ticks;                  /* of that timer, since the last facts */
+    unsigned failed_ticks;                  /* since the player has last worked */
     uv_poll_t *connection;                  /* NULL: not connected */
     int fd;                                 /* the connection's socket */
     int error;                              /* why it is not connected */
@@ -52,4 +53,11 @@ static inline const struct yk_igmp_stream *
 yk_igmp_screen_stream(const struct yk_igmp_screen *screen)
 {
     return screen->fallback.socket >= 0 ? &screen->fallback : &screen->source;
+}
+
+/* True if no player or gateway can show anything. One with a window may only lack its logo. */
+static inline bool yk_igmp_screen_is_down(const struct yk_igmp_screen *screen)
+{
+    return screen->connection == NULL ||
+           (screen->facts.trouble[0] != '\0' && screen->facts.output[0] == '\0');
 }

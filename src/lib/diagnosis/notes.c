@@ -178,6 +178,10 @@ enum yk_unshown yk_unshown_of(const struct yk_peer *peer)
         yk_faults_has(faults, YK_FAULT_BROWSER_HIDDEN)) {
         return YK_UNSHOWN_NO_BROWSER;
     }
+    if (yk_faults_any(yk_faults_in(faults, YK_IS_NO_PLAYER)) ||
+        yk_faults_has(faults, YK_FAULT_PLAYER_FAILED) || yk_faults_has(faults, YK_FAULT_NO_TV)) {
+        return YK_UNSHOWN_NO_OUTPUT;
+    }
     return yk_faults_has(faults, YK_FAULT_NO_OSD) || (is_live && peer->traits.system.size > 0)
                ? YK_UNSHOWN_UNSUPPORTED
                : YK_UNSHOWN_UNKNOWN;

@@ -29,6 +29,7 @@ enum yk_unshown {
     YK_UNSHOWN_UNKNOWN,
     YK_UNSHOWN_OFFLINE,
     YK_UNSHOWN_UNSUPPORTED,
+    YK_UNSHOWN_NO_OUTPUT, /* it lacks a player or a TV */
     YK_UNSHOWN_NO_BROWSER
 };
 /* `peer` may be NULL. */

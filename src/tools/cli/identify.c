@@ -239,11 +239,12 @@ static size_t count_unshown(const struct run *run, enum yk_unshown reason)
 static void explain(const struct run *run)
 {
     static const char *const reasons[] = {
-        [YK_UNSHOWN_UNKNOWN] = "did not respond: they are offline, use neither the built-in player "
-                               "nor a Just Add Power receiver, or have a clock offset of "
-                               "more than an hour; see yoke list",
+        [YK_UNSHOWN_UNKNOWN] = "did not respond: they are offline, have no TV, have neither a "
+                               "working built-in player nor a Just Add Power receiver, or have a "
+                               "clock offset of more than an hour; see yoke list",
         [YK_UNSHOWN_OFFLINE] = "did not show the name: the receiver is offline; see yoke list",
         [YK_UNSHOWN_NO_BROWSER] = "did not show the name: the browser is closed or hidden",
+        [YK_UNSHOWN_NO_OUTPUT] = "did not show the name: no working player or no TV; see yoke list",
         [YK_UNSHOWN_UNSUPPORTED] =
             "did not show the name: the switcher or receiver cannot show text"};
 

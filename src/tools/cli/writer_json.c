@@ -181,6 +181,7 @@ static void screen(FILE *out, const struct yk_peers *peers, const struct yk_id *
     static const char *const reasons[] = {[YK_UNSHOWN_UNKNOWN] = "",
                                           [YK_UNSHOWN_OFFLINE] = "device-offline",
                                           [YK_UNSHOWN_NO_BROWSER] = "no-browser",
+                                          [YK_UNSHOWN_NO_OUTPUT] = "no-output",
                                           [YK_UNSHOWN_UNSUPPORTED] = "no-osd"};
     const struct yk_peer *peer = yk_peers_find(peers, id);
     uint8_t bytes[YK_LINE_MAX];

@@ -406,6 +406,7 @@ static void screen(FILE *out, const struct yk_peers *peers, const struct yk_id *
     static const char *const reasons[] = {[YK_UNSHOWN_UNKNOWN] = "no answer:",
                                           [YK_UNSHOWN_OFFLINE] = "offline:",
                                           [YK_UNSHOWN_NO_BROWSER] = "no browser:",
+                                          [YK_UNSHOWN_NO_OUTPUT] = "cannot show:",
                                           [YK_UNSHOWN_UNSUPPORTED] = "cannot show:"};
     char label[YK_LABEL_MAX];
 
