@@ -20,6 +20,7 @@ TEST_PRELOADS := $(patsubst tests/preload/%.c,$(BUILD)/tests/preload/%.so,$(wild
 TEST_MODULES += $(TEST_PRELOADS)
 SOUND_CARD := $(BUILD)/tests/sound_card.so
 OLD_PATTERN := $(BUILD)/tests/preload/old_pattern.so
+NVDEC := $(BUILD)/tests/preload/nvdec.so
 TEST_TOOLS := $(patsubst tests/vectors/%.c,$(BUILD)/tests/%,$(wildcard tests/vectors/*.c)) \
               $(patsubst tests/netns/%.c,$(BUILD)/tests/%,$(wildcard tests/netns/*.c))
 
@@ -36,12 +37,12 @@ tests: check-programs check-more-programs $(BENCH_PROGRAMS)
 
 screen-test: screen encoder gateway preview web deb ## test: test playback with real video on an X server
 	$(Q)tools/deps screen-test
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(TEST_PRELOADS) $(SOUND_CARD) $(OLD_PATTERN) $(BUILD)/tests/probe_input
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) $(TEST_PRELOADS) $(SOUND_CARD) $(OLD_PATTERN) $(NVDEC) $(BUILD)/tests/probe_input
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run $(TESTS)
 
 screen-basics: ## test: run single video tests without building packages first: TESTS=NAME
 	$(Q)tools/deps screen-basics
-	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(addprefix $(BUILD)/yoke-,player.so encoder gateway web) $(TEST_PRELOADS) $(SOUND_CARD) $(OLD_PATTERN)
+	$(Q)$(MAKE) $(SUBMAKE_FLAGS) programs $(addprefix $(BUILD)/yoke-,player.so encoder gateway web) $(TEST_PRELOADS) $(SOUND_CARD) $(OLD_PATTERN) $(NVDEC)
 	$(Q)BUILD=$(BUILD) SAN=$(SAN) tests/screen/run $(or $(TESTS),$(error name the tests, as in TESTS=media_capture; make screen-test runs all))
 
 check: ## test: run the unit tests, the vectors and a few network tests, and print the totals [FAIL_FAST=1]
@@ -219,6 +220,13 @@ $(BUILD)/tests/preload/refresh.so $(BUILD)/tests/preload/timed_stick.so: tests/p
 $(OLD_PATTERN): tests/lib/old_pattern.c
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -fvisibility=default -shared -o $@ $<
+
+# FFmpeg needs each function that its loader names. A weak one that succeeds stands in for the missing ones.
+$(NVDEC): tests/lib/nvdec.c
+	@mkdir -p $(@D)
+	$(Q)sed -n 's/.*LOAD_SYMBOL(.*"\(cu[A-Za-z0-9_]*\)").*/int \1(); [[gnu::weak]] int \1() { return 0; }/p' \
+		"$$($(PKG_CONFIG) --variable=includedir ffnvcodec)/ffnvcodec/dynlink_loader.h" | sort -u >$(@:.so=_stubs.c)
+	$(Q)$(CC) $(ALL_CPPFLAGS) $(ALL_CFLAGS) -fvisibility=default -shared -Wl,-soname,libcuda.so.1 -o $@ $< $(@:.so=_stubs.c)
 
 $(SOUND_CARD): tests/lib/sound_card.c
 	@mkdir -p $(@D)

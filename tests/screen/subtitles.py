@@ -347,10 +347,10 @@ def test_scaled_dvb_subtitles_keep_their_place_in_a_folder(lab):
         wait_box(screen.eye, box)
 
 
-def turn(lab, *options):
+def turn(lab, *options, kind=Screen):
     Source(lab, RED, hello(lab, "red"))
     Source(lab, BLUE, two_languages(lab))
-    screen = Screen(lab, options=(*options, "alang=de"))
+    screen = kind(lab, options=(*options, "alang=de"))
     set_captions(screen)
     screen.play(RED)
     wait_hello(screen)
@@ -361,6 +361,7 @@ def turn(lab, *options):
     wait_box(screen.eye, (182, 67, 194, 157))
     set_captions(screen)
     wait_box(screen.eye, HIGH)
+    return screen
 
 
 def test_captions_turn_without_a_gpu(lab):

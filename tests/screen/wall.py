@@ -269,10 +269,10 @@ def test_bezels_and_mixed_rotations_survive_a_power_cut(lab: Lab) -> None:
         )
 
 
-def show_layouts(lab: Lab, *options: str) -> None:
+def show_layouts(lab: Lab, *options: str, kind: type[Panel] = Panel) -> Panel:
     Source(lab, RED, make_film(lab, "first"))
     Source(lab, BLUE, make_film(lab, "second", 480, 576, sar="8/5"))  # anamorphic 4:3
-    panel = Panel(lab, options=options)
+    panel = kind(lab, options=options)
     for source, tile, degrees in (
         ("first", Tile(2, 2, 1, 2), 0),
         ("first", Tile(1, 3, 1, 3, 40, 40), 90),
@@ -288,6 +288,7 @@ def show_layouts(lab: Lab, *options: str) -> None:
     panel.wait_tile("first", Tile(2, 2, 2, 1))
     panel.play_tile("second", Tile(2, 2, 1, 1))  # the rotation outlasts the stream in which it was set
     case.equal({facts["trouble"] for facts in panel.facts if "Landlock" not in facts["trouble"]}, {""}, "trouble")
+    return panel
 
 
 def test_layouts_without_a_gpu(lab: Lab) -> None:

@@ -85,7 +85,7 @@ SCREEN_BASICS = (
     "card_sound.identical_cards media_capture_modes.auto_takes_the_best web_content.a_page_over_https "
     "refresh.a_slower_tv_keeps low_delay.only_the_option low_delay.no_block "
     "unplugged_sound.the_sound_does_not_move recorded_images.images_and_pages "
-    "recorded_images.images_and_videos visitor"
+    "recorded_images.images_and_videos visitor gpu_decoding.a_tile_keeps"
 )
 ANYWHERE = f"{CODE} {RIGS} tests/anywhere/* tests/netns/* tests/upgrade/* tools/demo*"
 BROWSER = f"{SRC} {RIGS} systemd/* image/* tests/browser/* tools/demo*"
