@@ -162,7 +162,12 @@ STAGES = [
         scans="src/*.def src/page/control/setting_defaults.js src/page/common/fault_table.js",
     ),
     dev("man", f"{CODE} tools/gen-man docs/man/* docs/reference/configuration.md", goals="programs"),
-    dev("docs", "*.md docs/* LICENSE tests/check-docs tests/check-openapi", scans="*", packages="docs"),
+    dev(
+        "docs",
+        "*.md docs/* LICENSE tests/check-docs tests/check-openapi tests/check-recipes",
+        scans="*",
+        packages="docs",
+    ),
     dev("protocol", "tests/check-protocol", scans="*", packages="docs"),
     dev("silent", f"{CODE} tests/check-silent", goals="programs"),
     dev("mutant-texts", "src/core/* src/servers/control/core/* tests/mutants/*", step="mutants"),
