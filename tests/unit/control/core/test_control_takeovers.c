@@ -322,7 +322,9 @@ START_TEST(a_talk_goes_on_afterwards_or_is_over)
             must("anna DELETE /sources/news/presentation");
         }
         ALL_SHOW("pc pc pc pc");
+        trace_sent();
         must(END("marc"));
+        MENTIONS(trace_sent(), stops ? "tv-2>sat" : "tv-2>news");
         ALL_SHOW(stops ? "sat sat sat -" : "sat news sat -");
         must("anna DELETE /sources/news/presentation");
         ALL_SHOW("sat sat sat -");

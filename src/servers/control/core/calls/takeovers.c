@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "control/core/calls/switch_back.h"
 #include "control/core/model/holds.h"
 #include "control/core/model/preset_part.h"
 #include "control/core/schedules/scheduler.h"
@@ -93,7 +94,10 @@ void yk_takeover_start(struct yk_call *call)
 static void add_way_back(struct yk_switch *request, const struct yk_device *screen,
                          const json_t *hold)
 {
-    const struct yk_position before = yk_hold_way_back(hold);
+    struct yk_position before = yk_hold_way_back(hold);
+
+    yk_switch_back_shortcut(request->control, &before);
+
     struct yk_switch_line *line = yk_switch_add(request, screen, before.source);
 
     line->wanted = before;
