@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "alert_laws.h"
+#include "control/core/model/state.h"
 #include "orders.h"
 
 #define SETTLE_TIME (20 * YK_SECOND)   /* longer than a slow tuner takes */
@@ -121,6 +122,11 @@ static void check_ok(const struct run *run, int screen)
     const struct turn *turn = &run->turns[screen];
     const int *values = run->schedule->values[screen];
 
+    /* After an outage, the server may wait for screens between a run and its overdue delayed part.
+     * That part is checked when it has started. */
+    if (turn->at > run_due(run) && (bar.control == nullptr || !bar.control->is_caught_up)) {
+        return;
+    }
     /* A run that leaves the tile to another does not switch the screen, and owes it no channel. */
     if (turn->is_skipped || turn->is_lost || turn->at > report_of(run)->started_at ||
         is_overruled(run, screen, screen, SOURCE) || is_overruled(run, screen, screen, TILE)) {
