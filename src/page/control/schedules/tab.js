@@ -44,10 +44,7 @@ async function refreshWeek() {
     return;
   }
   tab.isLoading = true;
-  const [week, dates] = await Promise.all([
-    api("GET", query ? "/week?" + query : "/week"),
-    api("GET", "/exceptions"),
-  ]);
+  const [week, dates] = await Promise.all([api("GET", query ? "/week?" + query : "/week"), api("GET", "/exceptions")]);
   const failure = [week, dates].find(({ error }) => error);
   Object.assign(
     tab,
