@@ -351,6 +351,19 @@ void yk_switch_spare_settings(struct yk_switch *request)
     }
 }
 
+bool yk_switch_takes_over(const struct yk_switch *request, const struct yk_device *screen)
+{
+    if (request == nullptr || screen->kind != YK_KIND_HDMI) {
+        return false;
+    }
+    if (request->takeover == YK_TAKEOVER_START) {
+        return yk_switch_find(request, screen) != nullptr ||
+               yk_switch_find_settings(request, screen) != nullptr;
+    }
+    return request->takeover == YK_TAKEOVER_END &&
+           yk_flag_of(request->left_out, yk_device_id(screen));
+}
+
 const json_t *yk_switch_lock(const struct yk_switch_line *line, const struct yk_device *screen)
 {
     const struct yk_switch *request = line->of;
@@ -358,7 +371,7 @@ const json_t *yk_switch_lock(const struct yk_switch_line *line, const struct yk_
     if (request->passes_locks) {
         return line->is_follower ? yk_hold_on(request->control, yk_device_id(screen)) : nullptr;
     }
-    if (!line->is_follower && yk_takeover_covers(request, screen)) {
+    if (!line->is_follower && yk_switch_takes_over(request, screen)) {
         return nullptr;
     }
     return yk_lock_against(request->control, screen, request->row);

@@ -72,7 +72,7 @@ struct yk_switch_line {
 constexpr json_int_t YK_SPARED_SOURCE = 1 << YK_SETTING_END;
 constexpr json_int_t YK_SPARED_ALL = -1;
 
-enum yk_takeover_step { YK_NO_TAKEOVER, YK_TAKEOVER_START, YK_TAKEOVER_END }; /* see takeover.h */
+enum yk_takeover_step { YK_NO_TAKEOVER, YK_TAKEOVER_START, YK_TAKEOVER_END }; /* see takeovers.h */
 
 struct yk_switch {
     struct yk_switch *next;
@@ -150,6 +150,8 @@ struct yk_objection {
 };
 struct yk_objection yk_source_objection(const struct yk_rights *rights,
                                         const struct yk_device *screen, const struct yk_id *source);
+/* True if the request is a takeover's, and this is one of its video screens, whose lock it passes. */
+bool yk_switch_takes_over(const struct yk_switch *request, const struct yk_device *screen);
 /* The lock on its screen that stops the line; NULL: none. */
 const json_t *yk_switch_lock(const struct yk_switch_line *line, const struct yk_device *screen);
 /* Decides that a line is forbidden, locked or has a source that does not fit, and returns false; or

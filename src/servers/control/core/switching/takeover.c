@@ -2,19 +2,6 @@
 
 #include "control/core/model/holds.h"
 
-bool yk_takeover_covers(const struct yk_switch *request, const struct yk_device *screen)
-{
-    if (request == nullptr || screen->kind != YK_KIND_HDMI) {
-        return false;
-    }
-    if (request->takeover == YK_TAKEOVER_START) {
-        return yk_switch_find(request, screen) != nullptr ||
-               yk_switch_find_settings(request, screen) != nullptr;
-    }
-    return request->takeover == YK_TAKEOVER_END &&
-           yk_flag_of(request->left_out, yk_device_id(screen));
-}
-
 json_t *yk_takeover_hold(const struct yk_switch_line *line)
 {
     struct yk_control *control = line->of->control;

@@ -1,11 +1,9 @@
-/* takeover.h - what other switches and edits must know of a takeover. calls/takeovers.h starts and
+/* takeover.h - keeps the ways back of a takeover. calls/takeovers.h starts and
  * ends it, and model/holds.h has its records. */
 #pragma once
 
 #include "control/core/switching/switch.h"
 
-/* True if the request is a takeover's, and this is one of its video screens, whose lock it passes. */
-bool yk_takeover_covers(const struct yk_switch *request, const struct yk_device *screen);
 /* Returns the record for a line of the start, and adds it if there is none. */
 json_t *yk_takeover_hold(const struct yk_switch_line *line);
 /* Does for the start of a takeover what yk_switch_keep_undo does for other requests. */

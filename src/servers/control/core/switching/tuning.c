@@ -4,7 +4,6 @@
 #include "control/core/model/device_status.h"
 #include "control/core/model/holds.h"
 #include "control/core/switching/goal.h"
-#include "control/core/switching/takeover.h"
 #include "core/wire/times.h"
 
 #define OTHER_ROOM "also shown in another room; ask somebody who has all rooms"
@@ -83,7 +82,8 @@ static const struct yk_device *first_locked(const struct yk_control *control, co
         const struct yk_device *screen =
             yk_device_find(control, json_string_value(json_array_get(screens, i)));
 
-        if (yk_lock_against(control, screen, who) != NULL && !yk_takeover_covers(request, screen)) {
+        if (yk_lock_against(control, screen, who) != NULL &&
+            !yk_switch_takes_over(request, screen)) {
             return screen;
         }
     }
