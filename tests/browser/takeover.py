@@ -51,6 +51,8 @@ def test_a_drill_passes_an_exam_holds_off_bell_and_tablet_and_is_ended_on_a_phon
         with venue.page("Year 4", "staff", ["Year 4"], size=SIZES[1]) as tablet:
             tablet.wait_text("[data-screen=year-4-board]", "Takeover")
             tablet.switch("lessons", "year-4-board", answer="locked by the takeover Lockdown")
+            tablet.select("year-4-board")
+            tablet.wait_hint("Locked by the takeover Lockdown. Showing Alarm.")
             equal(tablet.run("return model.salvos.has('Lockdown')"), False, "the tablet's presets")
             shoot(tablet, "takeover-tablet")
         wait_for_bell()

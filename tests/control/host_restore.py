@@ -113,9 +113,9 @@ def test_a_bad_file_is_refused_with_its_cause_and_changes_nothing(lab):
         *((data, "neither a tar file nor a database") for data in (b"", b"PK\3\4" + os.urandom(9000))),
         (
             subprocess.run(["gzip"], input=backup.data, capture_output=True, check=True).stdout,
-            f"name its file {DATABASE}",
+            f"use its file {DATABASE}",
         ),
-        (tar_of({f"./{name}": data for name, data in members.items()}), f"name its file {DATABASE}"),
+        (tar_of({f"./{name}": data for name, data in members.items()}), f"use its file {DATABASE}"),
         (tar_of({"notes.txt": b"x"}), "no backup of yoke"),
         (tar_of(members | {"contents.json": b"{}"}), "no backup of yoke"),
         (tar_of(members | {"contents.json": newer}), "newer release"),

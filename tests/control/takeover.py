@@ -26,7 +26,14 @@ def lock_owners(site):
 def test_a_panel_starts_it_and_a_command_ends_it_after_a_power_cut(lab):
     site, line = start_drill(lab)
     equal(line.ask("ROUTE 2 1"), 'ERR locked "Drill" 720', "another button")
-    true("Drill (takeover, running)" in site.control.yoke("preset", "--list").out, "the list")
+    true('yoke preset "Drill" --end' in site.control.yoke("switch", "tv-2", "--to", "sat").err, "the advice")
+    site.call("PUT", "/salvos/Drill", {"lines": [{"screen": "*", "set": {"message": "Hide"}}]})
+    listed = site.control.yoke("preset", "--list").out.splitlines()
+    equal(
+        [" ".join(one.split()) for one in listed],
+        ["Drill (takeover, running)", '* message="Hide" style=banner'],
+        "the list",
+    )
     site.call("PUT", "/rooms/Hall", {})  # its answer follows the save of all that came before
     site.control.process.kill()
     site.control.start()

@@ -23,3 +23,11 @@ function askForTakeover({ name, holds: end }) {
   };
   openDialog(`${verb} ${nameText(name)}?`, [make("p", "", text)], verb, send, end ? "primary" : "danger");
 }
+
+/** The choices of a form: no schedule can run a takeover. */
+const schedulablePresets = () => [
+  ["", "Select a preset"],
+  ...salvoList()
+    .filter((/** @type {Preset} */ preset) => !preset.takeover)
+    .map((/** @type {Preset} */ { id }) => [id, nameText(id)]),
+];

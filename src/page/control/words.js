@@ -141,7 +141,9 @@ const askedText = (screen, asked) => (screen.look === "unreached" ? "Will show "
 function sentencesOf(screen) {
   const asked = askedOf(screen);
   const { lock, shows } = screen;
+  const lockSentence = lock && `Locked by ${lockText(lock)}${lock.reason ? ": " + nameText(lock.reason) : ""}.`;
   return [
+    lock?.takeover && lockSentence,
     asked && askedText(screen, asked) + ".",
     cautionText(screen),
     !awaitsPicture(screen) && !faultNamesSource(screen) && (shows === null ? "No source." : `${faultOf(screen) ? "Set to" : screen.playing === shows ? "Showing" : "Source:"} ${sourceInSentence(shows)}.`),
@@ -151,7 +153,7 @@ function sentencesOf(screen) {
     screen.desk && deskWords(screen).text + ".",
     screen.desk?.verdict && sentence(screen.desk.verdict.remedy),
     ...settingSentences(screen),
-    lock && `Locked by ${lockText(lock)}${lock.reason ? ": " + nameText(lock.reason) : ""}.`,
+    !lock?.takeover && lockSentence,
   ].filter(Boolean).join(" ");
 }
 

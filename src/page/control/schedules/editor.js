@@ -251,10 +251,7 @@ async function saveSchedule(old, name, send) {
  * @param {WeekRun} [run]
  */
 function editSchedule(old, run) {
-  const salvo = selectOf(
-    [["", "Select a preset"], ...idsOf(salvoList()).map((/** @type {string} */ id) => [id, nameText(id)])],
-    model.salvos.has(old.salvo) ? old.salvo : "",
-  );
+  const salvo = selectOf(schedulablePresets(), model.salvos.has(old.salvo) ? old.salvo : "");
   const nameField = forMember("name", nameInput({ value: old.name ?? "", placeholder: "Same as the preset" }));
   const days = dayFields(old);
   const times = timeFields(old.times ?? [""]);

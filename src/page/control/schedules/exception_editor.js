@@ -94,10 +94,7 @@ function addedRunFields(parts) {
   const root = nest(make("div", "field-rows"), more);
   /** @type {(salvo: string, time: string) => HTMLElement} */
   const add = (salvo, time) => {
-    const preset = selectOf(
-      [["", "Select a preset"], ...idsOf(salvoList()).map((/** @type {string} */ id) => [id, nameText(id)])],
-      model.salvos.has(salvo) ? salvo : "",
-    );
+    const preset = selectOf(schedulablePresets(), model.salvos.has(salvo) ? salvo : "");
     const run = { preset, time: eveningTimeField("Time of the extra run", time) };
     const row = nest(
       make("div", "exception-run added"),

@@ -54,7 +54,7 @@ function renderPresetBar(list) {
     (/** @type {HTMLElement & {findBy: string}} */ element, /** @type {PresetButton} */ preset) => {
       const { id, name, active, takeover, holds } = preset;
       const isAsking = question.salvo === id;
-      element.findBy = takeoverLabel({ name, holds });
+      element.findBy = takeoverLabel({ name, holds: holds && hasRole("operator") });
       Object.entries(presetWidths(preset)).forEach(([size, px]) => setStyle(element, "--" + size, px + "px"));
       element.classList.toggle("asking", isAsking);
       element.classList.toggle("holding", Boolean(holds));

@@ -10,6 +10,9 @@
  */
 
 const DELAY_STEP_MINUTES = 30;
+const DELAY_MAX_MINUTES = 720;
+/** @type {(run: UpcomingRun) => number} one more step, counted from when the run was due */
+const delayMinutes = (run) => Math.ceil((Math.max(run.time, serverNow()) - run.due) / 60) + DELAY_STEP_MINUTES;
 const RUN_NOTICE_S = 15 * 60; // before a run, the bar offers Delay and Skip
 const RUN_RECALL_S = 3600; // after a run, the bar names it
 const DATE_FROM_S = 18 * 3600; // a run that is nearer needs no date
@@ -121,7 +124,7 @@ function runSelection({ schedule, due_local: due, screens, tuners, watchers, roo
  * @param {RunAction} action
  */
 async function changeRun(run, action) {
-  const minutes = Math.ceil((Math.max(run.time, serverNow()) - run.due) / 60) + DELAY_STEP_MINUTES;
+  const minutes = delayMinutes(run);
   nextRuns.isSending = true;
   const answer = await api("POST", `${pathOf("schedules", run.schedule)}/${action}`, {
     ...runSelection(run),
@@ -205,7 +208,7 @@ function setRunButtons(row, run) {
   setHidden(skip, !isOffered || status === "skipped" || (status === "delayed" && !isOverdue && row === nextRuns.bar));
   setHidden(restore, !isOffered || status === "on-time" || run.waits || (isOverdue && row === nextRuns.bar));
   const isUsable = maySwitch() && run?.may_change && !nextRuns.isSending;
-  setUsable(delay, isUsable && status !== "skipped");
+  setUsable(delay, isUsable && status !== "skipped" && delayMinutes(run) <= DELAY_MAX_MINUTES);
   [skip, restore].forEach((action) => setUsable(action, isUsable));
 }
 

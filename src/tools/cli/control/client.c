@@ -255,9 +255,9 @@ static void append_message(char out[YK_REFUSAL_MAX], const json_t *value)
         return;
     }
     yk_append(out, YK_REFUSAL_MAX, " ", "message=\"%s\" style=%s", message.text, style);
-    if (seconds == 0) {
+    if (json_object_get(value, "until") != nullptr) {
         yk_append(out, YK_REFUSAL_MAX, " ", "until=%s", yk_client_text(value, "until", ""));
-    } else {
+    } else if (seconds != 0) {
         yk_append(out, YK_REFUSAL_MAX, " ", "for=%" JSON_INTEGER_FORMAT "%s",
                   seconds % 60 == 0 ? seconds / 60 : seconds, seconds % 60 == 0 ? "m" : "s");
     }

@@ -48,8 +48,13 @@ int yk_results_report(const struct yk_options *options, const json_t *results)
         if (json_object_get(line, "by") != NULL &&
             strcmp(last_lock, yk_client_text(line, "text", "")) != 0) {
             last_lock = yk_client_text(line, "text", "");
-            yk_print_error("%s; its owner or an admin can run: yoke lock %s --end", last_lock,
-                           yk_client_text(line, "holder", yk_client_text(line, "screen", "")));
+            if (json_is_true(json_object_get(line, "takeover"))) {
+                yk_print_error("%s; an operator of all rooms can run: yoke preset \"%s\" --end",
+                               last_lock, yk_client_text(line, "by", ""));
+            } else {
+                yk_print_error("%s; its owner or an admin can run: yoke lock %s --end", last_lock,
+                               yk_client_text(line, "holder", yk_client_text(line, "screen", "")));
+            }
         }
     }
     return status;

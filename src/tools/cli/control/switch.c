@@ -115,6 +115,12 @@ static void print_salvo(const json_t *salvo)
                       yk_client_text(line, "source",
                                      source != NULL ? "no source" : "the previous source"));
         }
+        if (json_is_true(json_object_get(salvo, "takeover"))) { /* its message lasts to its end */
+            json_t *message = json_object_get(json_object_get(line, "set"), "message");
+
+            json_object_del(message, "for");
+            json_object_del(message, "until");
+        }
         yk_client_append_tile(text, line);
         yk_client_append_settings(text, json_object_get(line, "set"));
         yk_print(stdout, "    %s %s", yk_client_text(line, "screen", ""), text);

@@ -116,7 +116,7 @@ START_TEST(only_accounts_with_all_rooms_start_or_end_it)
     DRILL("{'screen':'tv-1','source':'pc','set':{'fallback':'news'}}");
     STATE("anna", "salvos", "name", "");
     CALL(START("anna"), "404 unknown");
-    CALL(START("anna@line"), "404 unknown");
+    REFUSAL(START("anna@line"), "give the account anna all rooms");
     CALL(START("sam"), "403 forbidden");
     CALL(START("panels"), "403 forbidden");
     CALL(START("panels@line"), "tv-1>pc saved, tv-1 fallback=news saved");
@@ -127,6 +127,18 @@ START_TEST(only_accounts_with_all_rooms_start_or_end_it)
     must("root PUT /salvos/Plain {'lines':[{'screen':'tv-2','source':'pc'}]}");
     CALL("panels@line POST /salvos/Plain/run {}", "403 forbidden");
     CALL("marc POST /salvos/Plain/run {'end':true}", "400 syntax");
+}
+END_TEST
+
+START_TEST(a_panel_of_any_role_takes_a_wall_over_with_its_tiles)
+{
+    open_school();
+    must("root PUT /accounts/panels {'role':'viewer'}");
+    must("root PUT /salvos/Drill {'screens':['tv-1','tv-2'],'source':'pc','wall':'1x2'}");
+    must(START("panels@line"));
+    ALL_SHOW("pc# pc# sat -");
+    must(END("marc"));
+    ALL_SHOW("sat sat sat -");
 }
 END_TEST
 
@@ -440,6 +452,7 @@ int main(void)
     const TTest *const tests[] = {it_passes_locks_and_its_end_restores_sources_settings_and_locks,
                                   nobody_switches_unlocks_or_undoes_a_held_screen,
                                   only_accounts_with_all_rooms_start_or_end_it,
+                                  a_panel_of_any_role_takes_a_wall_over_with_its_tiles,
                                   only_an_admin_edits_it_and_it_stays_while_it_lasts,
                                   no_schedule_runs_it,
                                   a_repeat_changes_nothing_and_another_is_refused,

@@ -5,10 +5,24 @@
 #include "control/core/model/holds.h"
 #include "control/core/switching/switching.h"
 
+static bool is_panel(const struct yk_call *call)
+{
+    return yk_text_is(yk_text_of(call->who, "surface"), "line");
+}
+
 static bool check_rights(struct yk_call *call)
 {
-    if (!yk_text_is(yk_text_of(call->who, "surface"), "line")) {
+    if (!is_panel(call)) {
         return yk_call_check_rank(call, YK_RANK_OPERATOR);
+    }
+    if (call->rights.rooms != nullptr) { /* nobody reads the replies of an alarm contact */
+        json_t *text =
+            json_sprintf("the takeover %s was not started; give the account %s all rooms",
+                         call->name, call->rights.account);
+
+        yk_call_refuse(call, YK_ERROR_FORBIDDEN, "%s", json_string_value(text));
+        yk_control_emit(call->control, YK_CONTROL_NOTE, text);
+        return false;
     }
     /* A panel has no password, so it can only start one. */
     return !yk_flag_of(call->body, "end") ||
@@ -47,8 +61,8 @@ static void run_takeover(struct yk_call *call)
 
 void yk_post_preset_run(struct yk_call *call)
 {
-    /* To an account that is limited to rooms, a takeover is an unknown preset. */
-    bool is_takeover = call->rights.rooms == nullptr &&
+    /* To a person who is limited to rooms, a takeover is an unknown preset. */
+    bool is_takeover = (call->rights.rooms == nullptr || is_panel(call)) &&
                        (yk_flag_of(yk_record(call->control, "salvos", call->name), "takeover") ||
                         yk_is_taking_over(call->control, call->name));
 

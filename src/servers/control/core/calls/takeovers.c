@@ -20,7 +20,6 @@ static void release(struct yk_call *call, struct yk_switch *request)
     struct yk_control *control = call->control;
 
     request->is_undoable = false;
-    request->passes_rooms = true;
     yk_switch_release(call, request);
     if (!request->is_dry) {
         yk_record_show(control, "salvos", yk_text_of(request->row, "salvo"));
@@ -118,6 +117,7 @@ static void end(struct yk_call *call, struct yk_switch *request)
     json_t *hold = nullptr;
 
     request->takeover = YK_TAKEOVER_END;
+    request->passes_rooms = true;
     request->panel = YK_AUTOMATIC_PANEL;
     request->left_out = json_object(); /* a follower keeps its own way back */
     json_object_update_new(request->row,
