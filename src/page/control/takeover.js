@@ -15,7 +15,6 @@ function askForTakeover({ name, holds: end }) {
     ? "Its screens go back to their former sources, settings and locks. Scheduled runs that have waited then take place."
     : "It switches its screens even if they are locked, and holds them until somebody ends it, for at most 12 hours.";
   const send = async () => {
-    clearSelection();
     const said = say(`${verb}ing ${nameText(name)}`, "", "busy");
     const done = `${nameText(name)} has ${verb.toLowerCase()}ed`;
     sendSwitch(pathOf("salvos", name) + "/run", { end }, said, done);
