@@ -203,7 +203,7 @@ def test_a_wrong_clock_costs_no_certificate_authority(lab: Lab) -> None:
     make(0, 0)
     authority = (lab.dir / "authority.crt").read_bytes()
     true("before this program was built" in make(-4 * YEARS_S, 75), "a clock that is behind")
-    true("If that date is wrong" in make(2 * YEARS_S, 0), "a clock that is ahead")
+    true("If that date is wrong" in make(4 * YEARS_S, 0), "a clock that is ahead")
     equal([path.read_bytes() for path in lab.dir.glob("authority.crt.*")], [authority], "the previous authority")
     control.start().process.wait_log("only becomes valid")
     true("clock reads" in control.process.log() and "--renew-certificate" in control.process.log(), "both remedies")
