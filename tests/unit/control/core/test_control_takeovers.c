@@ -314,22 +314,39 @@ START_TEST(a_held_follower_catches_up_afterwards)
 }
 END_TEST
 
-START_TEST(a_talk_goes_on_afterwards_or_is_over)
+/* Anna presents news on tv-2. */
+static void take_a_talk_over(void)
 {
     const struct yk_laptop_report laptop = {.kind = YK_LAPTOP_CONNECTED,
                                             .source = yk_id_from("news")};
 
+    open_school();
+    bar_step(
+        (struct yk_control_input){.kind = YK_CONTROL_LAPTOP_REPORT, .as.laptop_report = &laptop});
+
+    json_int_t number =
+        yk_integer_of(must("anna POST /sources/news/presentation {}"), "presentation");
+
+    yk_presentation_find(bar.control, number)->ends_at = YK_TIME_NEVER;
+    must(SWITCH("anna", "tv-2", "news"));
+    must(START("marc"));
+}
+
+START_TEST(the_source_before_a_talk_may_be_removed_meanwhile)
+{
+    take_a_talk_over();
+    must("anna DELETE /sources/news/presentation");
+    trace_switch_off("sat");
+    must("root PUT /sources/sat {'number':null}");
+    must(END("marc"));
+    ALL_SHOW("- - - -");
+}
+END_TEST
+
+START_TEST(a_talk_goes_on_afterwards_or_is_over)
+{
     for (int stops = 0; stops < 2; stops++) {
-        open_school();
-        bar_step((struct yk_control_input){.kind = YK_CONTROL_LAPTOP_REPORT,
-                                           .as.laptop_report = &laptop});
-
-        json_int_t number =
-            yk_integer_of(must("anna POST /sources/news/presentation {}"), "presentation");
-
-        yk_presentation_find(bar.control, number)->ends_at = YK_TIME_NEVER;
-        must(SWITCH("anna", "tv-2", "news"));
-        must(START("marc"));
+        take_a_talk_over();
         if (stops) {
             must("anna DELETE /sources/news/presentation");
         }
@@ -463,6 +480,7 @@ int main(void)
                                   a_bypass_stays_and_the_rest_of_its_wall_goes_back,
                                   a_follower_is_held_and_has_its_own_way_back,
                                   a_held_follower_catches_up_afterwards,
+                                  the_source_before_a_talk_may_be_removed_meanwhile,
                                   a_talk_goes_on_afterwards_or_is_over,
                                   a_screen_that_is_off_gets_what_is_due_when_it_returns,
                                   a_replaced_screen_stays_held_and_gets_its_way_back,

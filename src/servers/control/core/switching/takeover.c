@@ -32,6 +32,17 @@ void yk_takeover_keep_way_back(const struct yk_switch_line *line, const char *me
     }
 }
 
+static bool hand_over_source(struct yk_id *source, struct yk_tile *tile,
+                             const struct yk_device *gone, const char *successor)
+{
+    if (!yk_id_equal(source, &gone->entry.id)) {
+        return false;
+    }
+    *source = yk_id_from(successor);
+    *tile = successor != nullptr ? *tile : (struct yk_tile){};
+    return true;
+}
+
 void yk_takeover_hand_over(struct yk_call *call, const struct yk_device *gone,
                            const char *successor)
 {
@@ -42,13 +53,13 @@ void yk_takeover_hand_over(struct yk_call *call, const struct yk_device *gone,
         return;
     }
     json_object_foreach (yk_records(call->control, YK_HOLDS), id, hold) {
-        struct yk_position before = yk_hold_way_back(hold);
+        struct yk_position way = yk_hold_way_back(hold);
+        bool leads_there = hand_over_source(&way.source, &way.tile, gone, successor);
 
-        if (yk_id_equal(&before.source, &gone->entry.id)) {
-            before.source = yk_id_from(successor);
-            before.tile = successor != nullptr ? before.tile : (struct yk_tile){};
+        /* After a presentation, it leads on to the source before that. */
+        if (hand_over_source(&way.before, &way.before_tile, gone, successor) || leads_there) {
             json_array_set_new(json_object_get(yk_call_edit(call, YK_HOLDS, id), "lines"), 1,
-                               yk_position_write(&before));
+                               yk_position_write(&way));
         }
     }
     if (successor != nullptr) {
